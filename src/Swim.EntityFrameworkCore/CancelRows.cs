@@ -5,16 +5,19 @@ namespace Swim.EntityFrameworkCore;
 
 /// <summary>
 /// Encodes <c>db.Cancel</c> calls as outbox rows. A cancellation is stored as a submission request without a document, so the table needs
-/// no new column. A relay before version 0.5 submits such a row as a workflow. Every node rejects that, so the row stays for a newer relay.
+/// no new column.
 /// </summary>
 internal static class CancelRows
 {
     public const string Name = "swim:cancel";
 
-    public static Submission Write(string key, string @namespace) =>
-        new(new SubmitWorkflowRequest { Namespace = @namespace, IdempotencyKey = key, Format = NodeCompatibility.NewJson }) { Name = Name };
+    // Stored rows have this format name, and relays recognize a cancellation by it.
+    private const string CancelFormat = "json4";
 
-    public static bool IsCancel(SubmitWorkflowRequest request) => request is { Document.Length: 0, Format: NodeCompatibility.NewJson };
+    public static Submission Write(string key, string @namespace) =>
+        new(new SubmitWorkflowRequest { Namespace = @namespace, IdempotencyKey = key, Format = CancelFormat }) { Name = Name };
+
+    public static bool IsCancel(SubmitWorkflowRequest request) => request is { Document.Length: 0, Format: CancelFormat };
 
     /// <summary>Returns the idempotency key for a row that was enqueued without a key.</summary>
     public static string GeneratedKeyOf(Guid rowId) => $"outbox-{rowId:N}";

@@ -58,6 +58,20 @@ public sealed class FaultyServerTests
         Assert.Single(node.Answers.Submitted);
     }
 
+    [Theory]
+    [InlineData("Method is unimplemented.", SwimErrorCodes.MemberTooOld)]
+    [InlineData("Service is unimplemented.", SwimErrorCodes.MemberTooOld)]
+    [InlineData("The consistency 'quorum' is not supported.", "UNIMPLEMENTED")]
+    public async Task Only_an_unknown_method_asks_for_an_upgrade(string message, string code)
+    {
+        await using var node = await FakeNode.StartAsync();
+        node.Answers.Submit = _ => throw FakeNode.Refusal(StatusCode.Unimplemented, "UNIMPLEMENTED", message);
+        using var client = node.Client();
+
+        Assert.Equal(code, (await Assert.ThrowsAsync<SwimException>(() => client.SubmitAsync(new SubmitWorkflowRequest()))).Code);
+        Assert.Equal(SwimErrorCodes.MemberTooOld, (await Assert.ThrowsAsync<SwimException>(() => client.CancelByKeyAsync("order-7"))).Code);
+    }
+
     [Fact]
     public async Task A_node_that_has_too_much_to_do_or_takes_no_connection_is_passed_over()
     {

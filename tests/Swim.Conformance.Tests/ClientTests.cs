@@ -128,6 +128,19 @@ public sealed class ClientTests(SharedSessions shared, ITestOutputHelper output)
     }
 
     [Theory, CSharp, TypeScript, Python]
+    public async Task Only_an_unknown_method_is_reported_as_a_node_that_is_too_old(Language language)
+    {
+        Assert.Equal("MEMBER_TOO_OLD", await CodeForAsync("Method is unimplemented."));
+        Assert.Equal("UNIMPLEMENTED", await CodeForAsync("A matrix can't have 'include'."));
+
+        async Task<string?> CodeForAsync(string message)
+        {
+            var error = new Error { Code = "UNIMPLEMENTED", Message = message };
+            return (string?)(await RunAsync(language, Replace, _ => throw ClientCall.Rejection(StatusCode.Unimplemented, error)))["error"];
+        }
+    }
+
+    [Theory, CSharp, TypeScript, Python]
     public async Task A_rejection_reaches_the_caller_with_the_nodes_code_and_message(Language language)
     {
         var error = new Error { Code = "KEY_TAKEN", Message = "Another handler's job has the key." };

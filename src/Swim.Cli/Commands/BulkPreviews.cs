@@ -38,9 +38,6 @@ internal sealed class BulkPreviews(string action, Func<string, string?> environm
     /// <summary>Returns the matches that the preview listed, and the IDs of the previewed workflows that no longer match.</summary>
     public (List<WorkflowSummary> Confirmed, List<string> Missing) Confirm(string code, List<WorkflowSummary> matches)
     {
-        // Version 0.5 printed only the hash, of the IDs in list order. Such a code confirms a list that hasn't changed.
-        if (code == HashOf(matches.Select(static workflow => workflow.WorkflowId))) return (matches, []);
-
         if (code.Length <= HashDigits || !code.All(char.IsAsciiHexDigit)
             || !int.TryParse(code.AsSpan(HashDigits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var count))
             throw new BadInputException($"'{code}' is not a confirmation code, so nothing was done. To get one, omit --confirm.");

@@ -14,7 +14,7 @@ internal static class JournalCommand
         var id = new WorkflowIdArgument(command);
         var pending = new Option<bool>("--pending")
         {
-            Description = "Includes pending compensations and unreceived values. Reading the file then requires Swim.Testing 0.6.",
+            Description = "Includes pending compensations and unreceived values.",
         };
         command.Add(pending);
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: true, async (run, deadline) =>

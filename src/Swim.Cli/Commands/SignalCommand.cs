@@ -80,10 +80,8 @@ internal static class SignalCommand
     private static async Task<int> SendAsync(CommandRun run, SignalWorkflowRequest request, CancellationToken cancel)
     {
         var response = await run.WaitForReplyAsync(run.Client.SignalAsync(request, cancel)).ConfigureAwait(false);
-        // An older node doesn't name the run that took the signal.
-        var receiver = response.WorkflowId.Length > 0 ? response.WorkflowId : request.WorkflowId;
         var outcome = $"{(response.Existing ? "already had" : "has")} the event '{request.Name}'";
-        run.Print(response, (writer, _) => writer.WriteLine(ChainText.OutcomeLine(request.WorkflowId, receiver, outcome)));
+        run.Print(response, (writer, _) => writer.WriteLine(ChainText.OutcomeLine(request.WorkflowId, response.WorkflowId, outcome)));
         return ExitCode.Ok;
     }
 }

@@ -40,8 +40,6 @@ internal static class WorkflowPages
             request.PageToken = all.NextPageToken;
             request.PageSize = Math.Min(limit - all.Workflows.Count, PageSizeMax);
             var page = await client.ListAsync(request, cancel).ConfigureAwait(false);
-            if (!page.Workflows.All(workflow => IsMatch(request, workflow)))
-                throw new BadInputException("--activity and --key need a node of version 0.5 or later. Upgrade the connected node.");
             all.Workflows.AddRange(page.Workflows.Take(request.PageSize));
             all.NextPageToken = page.NextPageToken;
             all.FilteredByTime = page.FilteredByTime;
@@ -56,9 +54,4 @@ internal static class WorkflowPages
 
         return all;
     }
-
-    // An older node ignores filters that it doesn't know, and 'swim bulk' would then act on all workflows.
-    private static bool IsMatch(ListWorkflowsRequest request, WorkflowSummary workflow) =>
-        (request.Activities.Count == 0 || request.Activities.Contains(workflow.Activity))
-        && (request.Key.Length == 0 || request.Key == workflow.Key);
 }

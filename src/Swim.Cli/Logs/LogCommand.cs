@@ -1,11 +1,8 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
 using Swim.Cli.Quarantine;
 using Swim.Client;
 using Swim.Core.Cells;
-using Swim.Core.Sealing;
 using Swim.Core.Storage;
-using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Command = System.CommandLine.Command;
 
@@ -28,7 +25,6 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
             else LogText.WriteVerification(terminal.Out, inspection);
             return inspection.Faults.Count == 0 ? ExitCode.Ok : ExitCode.Failed;
         }));
-        command.Add(CreateUnsealCommand());
         command.Add(
             new RestampCommand(runner, terminal, static directory => Inspect(directory, StoredBuckets.Verify)).Create(DirectoryArgument()));
         var drop = new DropUnreadableCommand(
@@ -36,42 +32,6 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
         command.Add(drop.Create(DirectoryArgument()));
         command.Add(new QuarantinedCommand(runner, terminal).Create(DirectoryArgument()));
         return command;
-    }
-
-    private Command CreateUnsealCommand()
-    {
-        var command = new Command("unseal", "Moves the history files back into the checkpoint, so that version 0.3.1 can start with them.");
-        var directory = DirectoryArgument();
-        command.Add(directory);
-        command.SetAction(parsed => runner.RunLocallyAsync(parsed, isJson =>
-        {
-            var workflows = Unarchive(parsed.GetRequiredValue(directory));
-            terminal.Out.WriteLine(isJson
-                ? new JsonObject { ["workflows"] = workflows }.ToJsonString()
-                : FormattableString.Invariant($"{workflows} finished workflows were moved into the checkpoint. No history files remain."));
-            return ExitCode.Ok;
-        }));
-        return command;
-    }
-
-    private static long Unarchive(string directory)
-    {
-        var inspection = Inspect(directory, StoredBuckets.Verify);
-        if (inspection is not { Faults: [], Owner: { } owner })
-            throw new BadInputException($"{directory} is damaged; 'swim log verify' shows where. Start the node to repair it first.");
-        try
-        {
-            using var disk = LinuxDisk.OpenDirectory(directory);
-            return Unsealing.Run(disk, owner, new NodeOptions().Memory.Bytes);
-        }
-        catch (Exception failure) when (failure is DiskException or CorruptLogException)
-        {
-            throw new BadInputException(failure.Message);
-        }
-        catch (Exception failure) when (OutOfMemory.Caused(failure))
-        {
-            throw OutOfMemoryError.Create(directory, failure);
-        }
     }
 
     private Command CreateInspectCommand()

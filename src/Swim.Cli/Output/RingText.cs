@@ -37,10 +37,9 @@ public static class RingText
     {
         if (ring.Centre == member.NodeId)
             return $"the central scheduler, first owner of {FormatNumber(member.CentreShare)} % of the buckets";
-        if (ring.Changing) return "configured as the central scheduler";
-        return ring.Centre.Length > 0
-            ? "configured as the central scheduler, but a member with a lower ID takes precedence"
-            : "configured as the central scheduler, but a member is older than 0.4: upgrade or remove it";
+        return ring.Changing || ring.Centre.Length == 0
+            ? "configured as the central scheduler"
+            : "configured as the central scheduler, but a member with a lower ID takes precedence";
     }
 
     private static void WriteNote(TextWriter writer, IEnumerable<RingMember> members, string note) =>

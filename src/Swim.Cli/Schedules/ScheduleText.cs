@@ -50,7 +50,6 @@ internal static class ScheduleText
             yield return $"last tick {UtcTimestamp.Text(schedule.LastTickUnixMs)}; {schedule.Skipped} skipped so far";
         else if (schedule.Skipped > 0) yield return $"{schedule.Skipped} skipped so far";
         if (schedule.LastRunId.Length > 0) yield return $"last run {schedule.LastRunId}";
-        else if (schedule.LastWorkflowId.Length > 0) yield return $"last run {schedule.LastWorkflowId}";
         if (schedule.LastRunUnixMs > 0) yield return $"last submitted {UtcTimestamp.Text(schedule.LastRunUnixMs)}";
         if (schedule.BackfillLeft > 0) yield return $"backfill: {schedule.BackfillLeft} ticks left";
         if (schedule.Problem.Length > 0) yield return schedule.Problem;

@@ -33,7 +33,7 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         // After a transient failure, later entries with the same job key aren't sent. Otherwise, submitting the batch again would let the
         // failed, older entry replace them.
         var blocked = new BlockedKeys();
-        foreach (var round in KeyOrder.RoundsOf(requests, NodeCompatibility.HasKeyRule))
+        foreach (var round in KeyOrder.RoundsOf(requests, static request => request.HasKeyRule))
         {
             foreach (var index in round)
             {
@@ -134,7 +134,7 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         }
     }
 
-    // Returns null if the call as a whole failed. For example, nodes before version 0.4 don't have this call.
+    // Returns null if the call as a whole failed.
     private async Task<IList<BatchAnswer>?> CallAsync(SubmitWorkflowsRequest request)
     {
         try
@@ -162,7 +162,6 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
 
         if (answer.Error is not { } error) return null;
         var rejection = CallFailure.Describe((StatusCode)answer.Status, error);
-        rejection = NodeCompatibility.ExplainFormat(rejection, submission.Request.Format) ?? rejection;
         span.Failed(rejection);
         return new BatchResult(rejection);
     }

@@ -98,7 +98,7 @@ public sealed class SwimBatch
         foreach (var (index, result) in unsent.Zip(sent))
         {
             results[index] = result;
-            if (result.Workflow is { IsExisting: true } && NodeCompatibility.HasKeyRule(_entries[index].Request)) _skipped[index] = result;
+            if (result.Workflow is { IsExisting: true } && _entries[index].Request.HasKeyRule) _skipped[index] = result;
         }
 
         return results;

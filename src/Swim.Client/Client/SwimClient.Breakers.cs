@@ -13,18 +13,15 @@ public sealed partial class SwimClient
     /// <param name="namespace">The namespace, or an empty string for the default namespace.</param>
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>
-    /// The result for each node. <see cref="CloseBreakerResponse.Complete"/> is <see langword="false"/> if a node is unreachable or too
-    /// old.
+    /// The result for each node. <see cref="CloseBreakerResponse.Complete"/> is <see langword="false"/> if a node is unreachable.
     /// </returns>
     /// <exception cref="SwimException">The cluster rejected the call or is unavailable.</exception>
     public Task<CloseBreakerResponse> CloseBreakerAsync(string category, string @namespace = "", CancellationToken cancel = default)
     {
         Transactions.Reject("close a circuit breaker");
         var request = new CloseBreakerRequest { Namespace = @namespace, Category = category };
-        return NodeCompatibility.AwaitAsync(
-            _caller.CallAsync(
-                (invoker, call) => new Cluster.ClusterClient(invoker).CloseBreakerAsync(request, call), TimeSpan.Zero, cancel),
-            "how to close a circuit breaker", "0.7");
+        return _caller.CallAsync(
+            (invoker, call) => new Cluster.ClusterClient(invoker).CloseBreakerAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     internal Task<GetReportsResponse> GetReportsAsync(GetReportsRequest request, CancellationToken cancel) =>

@@ -128,9 +128,8 @@ public sealed partial class SwimClient
     public Task<ListStepsResponse> ListStepsAsync(ListStepsRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        var page = _caller.CallAsync(
+        return _caller.CallAsync(
             (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).ListStepsAsync(request, call), TimeSpan.Zero, cancel);
-        return NodeCompatibility.AwaitAsync(page, "workflow methods");
     }
 
     /// <summary>Gets the status of a run of a workflow method.</summary>
@@ -144,8 +143,7 @@ public sealed partial class SwimClient
     public Task<GetWorkflowStatusResponse> GetStatusAsync(GetWorkflowStatusRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        var status = _caller.CallAsync(
+        return _caller.CallAsync(
             (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).GetWorkflowStatusAsync(request, call), TimeSpan.Zero, cancel);
-        return NodeCompatibility.AwaitAsync(status, "workflow methods");
     }
 }

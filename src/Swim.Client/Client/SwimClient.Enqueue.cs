@@ -16,8 +16,8 @@ public sealed partial class SwimClient
         var request = job.Clone();
         if (request.IfKeyExists > IfKeyExists.Once) (request.CallId, request.CallIsNew) = (CallIds.Generate(Environment), true);
         else if (request.Key.Length == 0) (request.Key, request.KeyIsGenerated) = (Environment.NewKeyIn(request.Namespace), true);
-        var call = CallIds.SendInOrderAsync(SendOnceAsync, offered => (request.CallId, request.CallIsNew) = (offered, false));
-        var enqueued = await NodeCompatibility.AwaitAsync(call, "how to enqueue a job by name", "0.7").ConfigureAwait(false);
+        var enqueued = await CallIds.SendInOrderAsync(SendOnceAsync, offered => (request.CallId, request.CallIsNew) = (offered, false))
+            .ConfigureAwait(false);
         enqueued.Existing &= !request.KeyIsGenerated;
         return enqueued;
 

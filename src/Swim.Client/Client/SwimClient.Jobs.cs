@@ -45,9 +45,8 @@ public sealed partial class SwimClient
         ArgumentNullException.ThrowIfNull(request);
         Transactions.Reject("reschedule a job");
         if (request.RequestId.Length == 0) request = new(request) { RequestId = Environment.NewKey() };
-        var moved = _caller.CallAsync(
+        return _caller.CallAsync(
             (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).RescheduleWorkflowAsync(request, call), TimeSpan.Zero, cancel);
-        return NodeCompatibility.AwaitAsync(moved, "how to move a job");
     }
 
     /// <summary>
@@ -55,7 +54,7 @@ public sealed partial class SwimClient
     /// </summary>
     internal Task<CancelByKeyResponse> SendCancelAsync(CancelByKeyRequest request, CancellationToken cancel)
     {
-        var cancelled = CallIds.SendInOrderAsync(
+        return CallIds.SendInOrderAsync(
             () => _caller.CallAsync(
                 (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).CancelByKeyAsync(request, call), TimeSpan.Zero, cancel),
             offeredCallId =>
@@ -63,6 +62,5 @@ public sealed partial class SwimClient
                 request.CallId = offeredCallId;
                 request.CallIsNew = false;
             });
-        return NodeCompatibility.AwaitAsync(cancelled, "how to cancel by key");
     }
 }

@@ -9,21 +9,18 @@ public sealed partial class SwimClient
     internal Task<PoolChangeResponse> PausePoolAsync(PausePoolRequest request, CancellationToken cancel)
     {
         Transactions.Reject("pause a pool or handler");
-        return RequirePausingAsync(
-            _caller.CallAsync((invoker, call) => new Workers.WorkersClient(invoker).PausePoolAsync(request, call), TimeSpan.Zero, cancel));
+        return _caller.CallAsync(
+            (invoker, call) => new Workers.WorkersClient(invoker).PausePoolAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     internal Task<PoolChangeResponse> ResumePoolAsync(ResumePoolRequest request, CancellationToken cancel)
     {
         Transactions.Reject("resume a pool or handler");
-        return RequirePausingAsync(
-            _caller.CallAsync((invoker, call) => new Workers.WorkersClient(invoker).ResumePoolAsync(request, call), TimeSpan.Zero, cancel));
+        return _caller.CallAsync(
+            (invoker, call) => new Workers.WorkersClient(invoker).ResumePoolAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     internal Task<ListPausedPoolsResponse> ListPausedPoolsAsync(ListPausedPoolsRequest request, CancellationToken cancel) =>
-        RequirePausingAsync(
-            _caller.CallAsync(
-                (invoker, call) => new Workers.WorkersClient(invoker).ListPausedPoolsAsync(request, call), TimeSpan.Zero, cancel));
-
-    private static Task<T> RequirePausingAsync<T>(Task<T> call) => NodeCompatibility.AwaitAsync(call, "how to pause a pool", "0.6");
+        _caller.CallAsync(
+            (invoker, call) => new Workers.WorkersClient(invoker).ListPausedPoolsAsync(request, call), TimeSpan.Zero, cancel);
 }

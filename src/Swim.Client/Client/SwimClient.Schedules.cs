@@ -27,20 +27,12 @@ public sealed partial class SwimClient
         ArgumentNullException.ThrowIfNull(request);
         if (!request.DryRun) Transactions.Reject("save a schedule");
         request = request.Clone();
-        NodeCompatibility.GuardFormat(request);
         if (!request.DryRun) Environment.Hooks.OnScheduleStarted(request.Name);
-        try
-        {
-            var saved = await _caller.CallAsync(
-                (invoker, call) => new Schedules.SchedulesClient(invoker).CreateScheduleAsync(request, call), TimeSpan.Zero, cancel)
-                .ConfigureAwait(false);
-            if (!request.DryRun) _scheduleWarnings.Log(_caller.Log, request.Namespace, saved);
-            return saved;
-        }
-        catch (SwimException rejection) when (NodeCompatibility.Explain(rejection, request) is { } tooOld)
-        {
-            throw tooOld;
-        }
+        var saved = await _caller.CallAsync(
+            (invoker, call) => new Schedules.SchedulesClient(invoker).CreateScheduleAsync(request, call), TimeSpan.Zero, cancel)
+            .ConfigureAwait(false);
+        if (!request.DryRun) _scheduleWarnings.Log(_caller.Log, request.Namespace, saved);
+        return saved;
     }
 
     /// <summary>Gets a schedule by name.</summary>
@@ -57,16 +49,16 @@ public sealed partial class SwimClient
     /// <returns>A page of schedules. If <c>NextPageToken</c> isn't empty, pass it as <c>PageToken</c> to get the next page.</returns>
     /// <exception cref="SwimException">The request is invalid, or the cluster is unavailable.</exception>
     public Task<ListSchedulesResponse> ListSchedulesAsync(ListSchedulesRequest request, CancellationToken cancel = default) =>
-        NodeCompatibility.AwaitFilteredAsync(request, _caller.CallAsync(
-            (invoker, call) => new Schedules.SchedulesClient(invoker).ListSchedulesAsync(request, call), TimeSpan.Zero, cancel));
+        _caller.CallAsync(
+            (invoker, call) => new Schedules.SchedulesClient(invoker).ListSchedulesAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>Changes only the cron expression of a schedule.</summary>
     internal async Task<Schedule> SetScheduleCronAsync(SetScheduleCronRequest request, CancellationToken cancel)
     {
         Transactions.Reject("change a schedule");
-        var saving = _caller.CallAsync(
-            (invoker, call) => new Schedules.SchedulesClient(invoker).SetScheduleCronAsync(request, call), TimeSpan.Zero, cancel);
-        var saved = await NodeCompatibility.AwaitAsync(saving, "how to change only a cron expression", "0.6").ConfigureAwait(false);
+        var saved = await _caller.CallAsync(
+            (invoker, call) => new Schedules.SchedulesClient(invoker).SetScheduleCronAsync(request, call), TimeSpan.Zero, cancel)
+            .ConfigureAwait(false);
         _scheduleWarnings.Log(_caller.Log, request.Namespace, saved);
         return saved;
     }
@@ -105,20 +97,12 @@ public sealed partial class SwimClient
     /// <exception cref="SwimException">
     /// The cluster is unavailable, or the name is unknown and <c>IfExists</c> isn't set. Deleting a recently deleted schedule succeeds.
     /// </exception>
-    public async Task<Schedule> DeleteScheduleAsync(ScheduleRequest request, CancellationToken cancel = default)
+    public Task<Schedule> DeleteScheduleAsync(ScheduleRequest request, CancellationToken cancel = default)
     {
+        ArgumentNullException.ThrowIfNull(request);
         Transactions.Reject("delete a schedule");
-        try
-        {
-            return await _caller.CallAsync(
-                    (invoker, call) => new Schedules.SchedulesClient(invoker).DeleteScheduleAsync(request, call), TimeSpan.Zero, cancel)
-                .ConfigureAwait(false);
-        }
-        catch (SwimException missing) when (request.IfExists && missing.Code == SwimErrorCodes.ScheduleNotFound)
-        {
-            // A node older than version 0.7 ignores `IfExists`.
-            return MissingSchedule.ResponseFor(request.Name);
-        }
+        return _caller.CallAsync(
+            (invoker, call) => new Schedules.SchedulesClient(invoker).DeleteScheduleAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Starts a backfill, which runs up to 10,000 past occurrences of a schedule in order.</summary>

@@ -205,7 +205,6 @@ public sealed partial class SwimClient : IDisposable
         catch (SwimException failure)
         {
             span.Failed(failure);
-            if (NodeCompatibility.ExplainFormat(failure, request.Format) is { } tooOld) throw tooOld;
             throw;
         }
     }
@@ -404,8 +403,8 @@ public sealed partial class SwimClient : IDisposable
     /// </code>
     /// </example>
     public Task<ListWorkflowsResponse> ListAsync(ListWorkflowsRequest request, CancellationToken cancel = default) =>
-        NodeCompatibility.AwaitFilteredAsync(request, _caller.CallAsync(
-            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).ListWorkflowsAsync(request, call), TimeSpan.Zero, cancel));
+        _caller.CallAsync(
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).ListWorkflowsAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>
     /// Gets one page of the workflows whose tasks ran twice because of a network partition, or because a node was wrongly considered dead.

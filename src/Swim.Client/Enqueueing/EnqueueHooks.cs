@@ -120,9 +120,8 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         // If work that descends from a report were reported too, one failure could cause an endless series of reports.
         if (Attempt is { IsPartOfReport: true }) MarkAsDescendant(request, submission.Name ?? "");
         else request.FailureHandler = FailureHandlerFor(submission.Name, request.Headers, handlers);
-        if (NodeCompatibility.HasKeyRule(request)) request.EnqueuedBy = _attempt.Value?.OriginFor(request.IdempotencyKey) ?? "";
+        if (request.HasKeyRule) request.EnqueuedBy = _attempt.Value?.OriginFor(request.IdempotencyKey) ?? "";
         if (request is { After.Length: > 0, IdempotencyKey.Length: > 0 }) _continuationKeys.OnEnqueued(request.IdempotencyKey);
-        NodeCompatibility.GuardFormat(request);
         return submission;
     }
 
@@ -159,7 +158,6 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     public void AddFailureHandler(CreateScheduleRequest request, HandlerLookup handlers)
     {
         request.FailureHandler = FailureHandlerFor(null, request.Headers, handlers);
-        NodeCompatibility.GuardFormat(request);
     }
 
     private static string NameOf(string @namespace) => @namespace.Length > 0 ? @namespace : DeclaredSchedules.DefaultNamespace;

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
-using System.Text.RegularExpressions;
 using Grpc.Core;
 using Swim.Client.Enqueueing;
 using Swim.Client.Keys;
@@ -13,7 +12,7 @@ namespace Swim.Client;
 /// Wraps the request that submits a job, flow or document, together with information that only the client needs. Every way of enqueueing
 /// creates one, and calls <c>Finalized</c> before it sends the request.
 /// </summary>
-internal sealed partial record Submission(SubmitWorkflowRequest Request)
+internal sealed record Submission(SubmitWorkflowRequest Request)
 {
     private const int KeyBytesMax = 255;
 
@@ -69,22 +68,20 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         var request = OwnsRequest ? Request : Request.Clone();
         if (Name is null) environment.Hooks.ApplyToDocument(request);
         var needsKey = request.IdempotencyKey.Length == 0;
-        if (needsKey && NodeCompatibility.HasKeyRule(request))
+        if (needsKey && request.HasKeyRule)
             throw new ArgumentException("IfKeyExists needs an IdempotencyKey. Set the key that it is about.");
 
         // A node skips the quorum check for a key that looks generated, unless it is told that a user chose the key.
-        request.KeyIsCustom |=
-            !needsKey && !HasOutboxKey && !NodeCompatibility.HasKeyRule(request) && GeneratedKeyFormat.Matches(request.IdempotencyKey);
+        request.KeyIsCustom |= !needsKey && !HasOutboxKey && !request.HasKeyRule && GeneratedKeyFormat.Matches(request.IdempotencyKey);
         if (needsKey) request.IdempotencyKey = suggestions?.TryTake(request.Namespace) ?? environment.NewKeyIn(request.Namespace);
         var asksForKey = needsKey && suggestions is not null && !request.SuggestKey;
         request.SuggestKey |= asksForKey;
-        if (NodeCompatibility.HasKeyRule(request) && request.CallId.Length == 0)
+        if (request.HasKeyRule && request.CallId.Length == 0)
         {
             request.CallId = CallIds.Generate(environment);
             request.CallIsNew = true;
         }
 
-        NodeCompatibility.GuardFormat(request);
         return this with { Request = request, HasGeneratedKey = HasGeneratedKey || needsKey, AsksForKey = asksForKey, IsFinalized = true };
     }
 
@@ -136,7 +133,7 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         {
             return await client.StartAsync(this, cancel).ConfigureAwait(false);
         }
-        catch (SwimException keyTaken) when (keyTaken.Code == "KEY_TAKEN" && HolderOf(keyTaken) is { } holder)
+        catch (SwimException keyTaken) when (keyTaken is { Code: "KEY_TAKEN", Holder: { } holder })
         {
             // The tombstone of a deleted run is as durable as the run was.
             var run = await GetOverviewAsync(client, holder, cancel).ConfigureAwait(false);
@@ -149,13 +146,6 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
             };
         }
     }
-
-    // Returns the ID of the workflow that has the key. Nodes before version 0.4 report that ID only in the message.
-    private static string? HolderOf(SwimException keyTaken) =>
-        keyTaken.Holder ?? (WorkflowIdPattern().Match(keyTaken.Message) is { Success: true } id ? id.Value : null);
-
-    [GeneratedRegex("[0-9a-f]{32}")]
-    private static partial Regex WorkflowIdPattern();
 
     /// <summary>Reads a workflow in the request's namespace with only its first task. Returns null if it was deleted.</summary>
     public async Task<Workflow?> GetOverviewAsync(SwimClient client, string id, CancellationToken cancel)

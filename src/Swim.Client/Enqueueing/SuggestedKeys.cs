@@ -35,7 +35,7 @@ internal sealed class SuggestedKeys(TimeProvider time)
         }
     }
 
-    /// <summary>Adds a node's suggestion. The empty one of an older node is ignored.</summary>
+    /// <summary>Adds a node's suggestion, unless it is empty or malformed.</summary>
     public void Add(string @namespace, string key)
     {
         if (!GeneratedKeyFormat.Matches(key)) return;

@@ -81,7 +81,6 @@ internal sealed class TransactionGuard(SwimClient client, bool isEnabled)
         // A row can arrive long after it was written, so a node must not give it a newer call ID.
         var request = new SubmitWorkflowRequest(submission.Request.ToWire()) { CallIsNew = false };
         submission.ValidateKeys();
-        NodeCompatibility.GuardFormat(request);
         return submission with { Request = request };
     }
 

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Swim.Client.Enqueueing;
 using Swim.Client.Flows.Compiling;
 using Swim.Client.Handlers.Lookup;
@@ -119,11 +118,8 @@ public static class FlowRuns
             @event.Name, PayloadOf(workflow.Client, payload, options), eventId: null, waitsForReply: false, cancel);
     }
 
-    internal static SignalPayload PayloadOf<T>(SwimClient client, T payload, FlowOptions? options = null)
-    {
-        var written = SignalPayload.Of(payload, client.Json.With((options ?? FlowOptions.Default).For(client.Json).Json));
-        return written with { Json = WithLowercaseApproved(written.Json) };
-    }
+    internal static SignalPayload PayloadOf<T>(SwimClient client, T payload, FlowOptions? options = null) =>
+        SignalPayload.Of(payload, client.Json.With((options ?? FlowOptions.Default).For(client.Json).Json));
 
     /// <summary>
     /// Compiles a flow and serializes its input into a submission. <c>constants</c>, if given, serializes the constants in the flow's
@@ -157,15 +153,6 @@ public static class FlowRuns
             HasBusinessKey = options.Key is not null,
             Headers = SensitiveHeader.Add(options.Headers, sensitive),
         };
-    }
-
-    // Copies a member such as `Approved` to `approved`, because nodes before version 0.4 recognize a rejection only by the lowercase name.
-    private static string WithLowercaseApproved(string payload)
-    {
-        const string Approved = "approved";
-        if (JsonNode.Parse(payload) is not JsonObject members || members.ContainsKey(Approved)) return payload;
-        var approval = members.FirstOrDefault(static member => member.Key.Equals(Approved, StringComparison.OrdinalIgnoreCase));
-        return approval.Value is null ? payload : DocumentSyntax.TextOf(members.With(Approved, approval.Value.DeepClone()));
     }
 }
 

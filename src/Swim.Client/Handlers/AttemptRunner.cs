@@ -102,7 +102,6 @@ internal sealed class AttemptRunner(
     private static TaskFailedException PermanentFailure(string code, string message, Exception? cause = null) =>
         new(code, message, cause) { Retryable = false };
 
-    // A node before version 0.5 doesn't know the `Snooze` flag, and treats this as a failure with a retry delay.
     private static WorkerMessage OutcomeOf(TaskSnoozedException snooze) => new()
     {
         Failure = new AttemptFailure
@@ -260,7 +259,6 @@ internal sealed class AttemptRunner(
         TraceParent = task.Traceparent,
         Attempt = task.Attempt,
         IsLastAttempt = task.LastAttempt,
-        IsLastAttemptUnknown = !task.HasLastAttempt,
         IdempotencyKey = task.IdempotencyKey,
         FencingToken = task.FencingToken,
         CancellationToken = stop,

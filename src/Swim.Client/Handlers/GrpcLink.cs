@@ -88,9 +88,7 @@ internal sealed class GrpcLink(IOptions<SwimClientOptions> options) : INodeLink,
         }
         catch (RpcException failure) when (failure.StatusCode != StatusCode.Cancelled)
         {
-            return failure.StatusCode == StatusCode.Unimplemented
-                ? $"{server} has a version without workers. Upgrade it."
-                : CallFailure.Describe(failure, server.ToString()).Message;
+            return CallFailure.Describe(failure, server.ToString()).Message;
         }
         catch (Exception failure) when (failure is RpcException or OperationCanceledException or IOException or HttpRequestException)
         {

@@ -11,8 +11,7 @@ namespace Swim.Client.Handlers;
 /// task. Jobs, flow steps and workflow method steps all use it, so they share the same limits.
 /// </summary>
 /// <remarks>
-/// Nodes enforce the limits that a worker declares. The copies in documents are part of the documents' IDs, and are the only limits that
-/// nodes and workers of earlier releases apply.
+/// Nodes enforce the limits that a worker declares. The copies in documents are part of the documents' IDs.
 /// </remarks>
 internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurrency, HandlerKey? rate, HandlerKey? fairness)
 {

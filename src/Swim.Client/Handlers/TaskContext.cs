@@ -94,19 +94,9 @@ public sealed class TaskContext
 
     /// <summary>Gets a value indicating whether the task has no retries left, so that it fails permanently if this attempt fails.</summary>
     /// <remarks>
-    /// Snoozed and interrupted attempts don't count toward the retry limit, so the value can be <see langword="true"/> more than once. If
-    /// a node that handles the attempt is too old to tell, the value is <see langword="false"/>, and reading it logs a warning.
+    /// Snoozed and interrupted attempts don't count toward the retry limit, so the value can be <see langword="true"/> more than once.
     /// </remarks>
-    public bool IsLastAttempt
-    {
-        get
-        {
-            if (IsLastAttemptUnknown) WorkerLog.LastAttemptUnknown(Logger, HandlerName);
-            return field;
-        }
-
-        init;
-    }
+    public bool IsLastAttempt { get; init; }
 
     /// <summary>Gets an idempotency key that is the same for every attempt of the task.</summary>
     /// <remarks>
@@ -156,8 +146,6 @@ public sealed class TaskContext
 
     /// <summary>Gets a value indicating whether this is a failure report, or was enqueued by one directly or indirectly.</summary>
     internal bool IsPartOfReport { get; init; }
-
-    internal bool IsLastAttemptUnknown { get; init; }
 
     internal string TraceParent { get; init; } = "";
 

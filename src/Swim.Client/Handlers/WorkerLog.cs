@@ -75,16 +75,6 @@ internal static partial class WorkerLog
     [LoggerMessage(2071, LogLevel.Information, "The journal of {Workflow} cannot be read now: {Reason}")]
     public static partial void JournalNotRead(ILogger log, string workflow, string reason);
 
-    /// <summary>The worker's node is too old to enforce <c>TotalSlots</c>. Upgrade the node.</summary>
-    [LoggerMessage(2160, LogLevel.Warning,
-        "TotalSlots has no effect, because node {Node} is too old to enforce it. Only the slots of each pool apply. Upgrade the node")]
-    public static partial void TotalSlotsIgnored(ILogger log, string node);
-
-    /// <summary>A handler read <c>IsLastAttempt</c>, which is <c>false</c> because a node is too old to tell. Upgrade all nodes.</summary>
-    [LoggerMessage(2161, LogLevel.Warning,
-        "IsLastAttempt is false for this attempt of {Tool}, because a node is too old to tell whether retries are left. Upgrade all nodes")]
-    public static partial void LastAttemptUnknown(ILogger log, string tool);
-
     /// <summary>A worker has no handlers, so it only enqueues and manages jobs.</summary>
     [LoggerMessage(2172, LogLevel.Warning,
         "The worker has no handlers, so this application only enqueues and manages jobs. To run jobs, call AddTasks or AddTask")]

@@ -158,8 +158,6 @@ internal sealed class WorkerService(
     {
         Volatile.Write(ref _lastMessageAt, Stopwatch.GetTimestamp());
         if (message.Ping is { } ping) Volatile.Write(ref _leaseMs, ping.LeaseMs);
-        if (message.Ping is { SupportsTotalSlots: false } && state.Ping is null && options.Value.TotalSlots is not null)
-            WorkerLog.TotalSlotsIgnored(state.Log, message.Ping.Node);
         state.OnMessage(message);
     }
 

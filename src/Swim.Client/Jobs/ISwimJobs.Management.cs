@@ -53,7 +53,7 @@ public partial interface ISwimJobs
     /// <param name="namespace">The namespace, or an empty string for the default namespace.</param>
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>Whether anything changed, and any warnings.</returns>
-    /// <exception cref="SwimException">The name is malformed, or a node needs an upgrade (<c>MEMBER_TOO_OLD</c>).</exception>
+    /// <exception cref="SwimException">The name is malformed, or the cluster is unavailable.</exception>
     Task<PauseResult> PauseAsync(string name, string? reason = null, string @namespace = "", CancellationToken cancel = default) =>
         throw Missing();
 
@@ -64,7 +64,7 @@ public partial interface ISwimJobs
     /// <param name="namespace">The namespace, or an empty string for the default namespace.</param>
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>Whether anything changed, and any warnings.</returns>
-    /// <exception cref="SwimException">The name or rate is malformed, or a node needs an upgrade (<c>MEMBER_TOO_OLD</c>).</exception>
+    /// <exception cref="SwimException">The name or rate is malformed, or the cluster is unavailable.</exception>
     Task<PauseResult> ResumeAsync(string name, string? rate = null, string @namespace = "", CancellationToken cancel = default) =>
         throw Missing();
 

@@ -12,11 +12,11 @@ namespace Swim.Client.Jobs;
 
 /// <summary>
 /// Converts a job into a workflow with one task, which is preceded by a wait if the job is delayed. The document refers to the arguments
-/// instead of containing them, so it is cached as a template for the handler's jobs. Nodes of version 0.3 can run it.
+/// instead of containing them, so it is cached as a template for the handler's jobs.
 /// </summary>
 /// <remarks>
 /// The client encodes a lambda's call, and copies the handler's settings into the document. A node encodes an <c>EnqueueJob</c> request,
-/// whose document has <c>use_handler_settings</c> instead, and so needs language level 6. Everything else is written by the same code.
+/// whose document has <c>use_handler_settings</c> instead. Everything else is written by the same code.
 /// </remarks>
 internal static class JobDocument
 {

@@ -44,7 +44,6 @@ internal static class JobRelations
             KeyRule.Replace => IfKeyExists.Replace,
             _ => IfKeyExists.Unspecified,
         };
-        if (NodeCompatibility.HasKeyRule(request)) request.Aliases.Add(aliases);
-        NodeCompatibility.GuardFormat(request);
+        if (request.HasKeyRule) request.Aliases.Add(aliases);
     }
 }

@@ -33,8 +33,7 @@ public sealed record ScheduleInfo(string Name, string JobName, string Cron, stri
         Description = schedule.Description,
         IsPaused = schedule.Paused,
         NextRunAt = schedule.NextTicks is [var next, ..] ? DateTimeOffset.Parse(next, CultureInfo.InvariantCulture) : null,
-        // A node of version 0.5 reports only scheduled runs.
-        LastRunId = NullIfEmpty(schedule.LastRunId) ?? NullIfEmpty(schedule.LastWorkflowId),
+        LastRunId = NullIfEmpty(schedule.LastRunId),
         LastRunAt = schedule.LastRunUnixMs > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(schedule.LastRunUnixMs) : null,
         Problem = NullIfEmpty(schedule.Problem),
     };

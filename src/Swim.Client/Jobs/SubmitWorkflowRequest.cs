@@ -10,6 +10,9 @@ public sealed partial class SubmitWorkflowRequest
     /// <summary>Gets the job that replaces the document and the input, or null. It is neither serialized nor cloned.</summary>
     internal EncodedJob? Job { get; init; }
 
+    /// <summary>Gets whether the job key has a rule other than the default one, which lets later jobs reuse the key.</summary>
+    internal bool HasKeyRule => IfKeyExists > IfKeyExists.Once;
+
     /// <summary>Gets the approximate size of <see cref="ToWire"/>, in bytes.</summary>
     internal int Size => CalculateSize() + (Job?.Size ?? 0);
 

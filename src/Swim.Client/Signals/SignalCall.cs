@@ -53,11 +53,7 @@ internal sealed class SignalCall(FailoverCaller caller, SwimClientOptions option
         {
             try
             {
-                var response = await caller.CallAsync(Send, wait, cancel, timeout).ConfigureAwait(false);
-                if (request.DeadlineUnixMs > 0 && !response.HasDeadline)
-                    throw NodeCompatibility.TooOld("deadlines, so it stored this request without one", null, "0.7");
-                if (request.WaitMs == 0 || response.WorkflowId.Length > 0) return response;
-                throw NodeCompatibility.TooOld("requests, so it stored this one as a signal", null, "0.6");
+                return await caller.CallAsync(Send, wait, cancel, timeout).ConfigureAwait(false);
             }
             catch (SwimException redirect) when (redirect.Successor is { } successor)
             {

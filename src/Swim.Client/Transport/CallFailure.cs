@@ -70,6 +70,12 @@ internal static class CallFailure
     /// </summary>
     public static SwimException Describe(RpcException failure, string server, string? advice = null)
     {
+        if (IsUnknownMethod(failure))
+        {
+            var message = $"{server} doesn't support this call. Check that it is a node's gRPC port, and upgrade nodes before clients.";
+            return new SwimException(failure.StatusCode, SwimErrorCodes.MemberTooOld, message, retryable: false, inner: failure);
+        }
+
         if (ErrorOf(failure) is { } error) return Describe(failure.StatusCode, error, failure);
         if (CausesOf(failure).OfType<HandshakeException>().FirstOrDefault() is { } handshake)
         {
@@ -110,6 +116,10 @@ internal static class CallFailure
     public static string NameOf<T>(T value)
         where T : struct, Enum =>
         string.Concat(value.ToString().Select((c, i) => i > 0 && char.IsUpper(c) ? $"_{c}" : $"{char.ToUpperInvariant(c)}"));
+
+    // A node also rejects unsupported features of a document with this status. For an unknown service or method, it keeps gRPC's own text.
+    private static bool IsUnknownMethod(RpcException failure) => failure.StatusCode == StatusCode.Unimplemented
+        && (ErrorOf(failure) is null || failure.Status.Detail is "Service is unimplemented." or "Method is unimplemented.");
 
     // A status from the server has no inner exception, so a network exception means that the connection failed, before or during the call.
     // A connect timeout shows up only as `Cancelled`. Callers have already ruled out a cancellation by the application.

@@ -42,19 +42,10 @@ internal sealed class ClusterViewCache
     {
         try
         {
-            var response = await caller.CallAsync(
+            return await caller.CallAsync(
                 static (invoker, call) => new Cluster.ClusterClient(invoker).GetMembersAsync(new(), call), TimeSpan.Zero, cancel,
                 RequestTimeout)
                 .ConfigureAwait(false);
-            if (response.Cluster.Length > 0) return response;
-            // Nodes before version 0.5 report their cluster's name only in their status.
-            var status = await caller.CallAsync(
-                static (invoker, call) => new Cluster.ClusterClient(invoker).GetStatusAsync(new(), call), TimeSpan.Zero, cancel,
-                RequestTimeout)
-                .ConfigureAwait(false);
-            response.Cluster = status.Cluster;
-            response.Joining = !status.Ready;
-            return response;
         }
         catch (SwimException)
         {

@@ -21,8 +21,7 @@ internal enum RowKind
 /// <summary>
 /// Identifies the cluster and node that an outbox row belongs to, because several clusters may share a database. The scope is a hash of the
 /// cluster's name and environment. The tag is stored as the first word of <see cref="SwimOutboxRow.Aliases"/>, because a new column would
-/// need a migration, and older relays treat it as an alias that no handler has. All tags have the same length, so that SQL can compare and
-/// replace them.
+/// need a migration. All tags have the same length, so that SQL can compare and replace them.
 /// </summary>
 internal sealed partial record RowTag(string Scope, RowKind Kind, string Node)
 {

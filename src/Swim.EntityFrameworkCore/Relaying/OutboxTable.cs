@@ -17,8 +17,7 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
 {
     public const int BatchMax = 100;
 
-    // A held row's due time is set this far ahead, so that the query for new rows doesn't find it. Relays before version 0.5 submit the row
-    // after that time.
+    // A held row's due time is set this far ahead, so that the query for new rows doesn't find it.
     private const long HoldMs = 24 * 3_600_000;
     private const string HeldReason = "Its workflow is not on two disks of the cluster yet, so this row is the second copy.";
 

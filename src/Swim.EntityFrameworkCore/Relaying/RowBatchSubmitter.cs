@@ -63,7 +63,7 @@ internal sealed class RowBatchSubmitter(SwimClient client, ILogger log, Cancella
     private static bool IsCancel(RowCall call) => CancelRows.IsCancel(call.Submission.Request);
 
     private static bool NeedsOrder(V1.SubmitWorkflowRequest request) =>
-        NodeCompatibility.HasKeyRule(request) || CancelRows.IsCancel(request);
+        request.HasKeyRule || CancelRows.IsCancel(request);
 
     // Returns null if the row's request can't be parsed.
     private static RowCall? TryReadCall(SwimOutboxRow row)
@@ -150,7 +150,7 @@ internal sealed class RowBatchSubmitter(SwimClient client, ILogger log, Cancella
     {
         var request = call.Submission.Request;
         var isFirstTry = call.Row is { Failures: 0, Error: null };
-        if (!isFirstTry || NodeCompatibility.HasKeyRule(request) || !CancelRows.IsCancellableByKey(request, call.Row.Id)
+        if (!isFirstTry || request.HasKeyRule || !CancelRows.IsCancellableByKey(request, call.Row.Id)
             || _hasLookupFailed)
             return;
         try

@@ -55,7 +55,7 @@ internal sealed class RowCoalescer(DbContext db)
 
     private static bool IsSkippedFor(Call later, Call earlier) =>
         later.Row.Name == earlier.Row.Name && later.Request.IfKeyExists == earlier.Request.IfKeyExists
-        && (NodeCompatibility.HasKeyRule(later.Request) || later.Row.HasBusinessKey);
+        && (later.Request.HasKeyRule || later.Row.HasBusinessKey);
 
     private sealed record Call(SwimOutboxRow Row, SubmitWorkflowRequest Request, TransactionState? DependsOn);
 }

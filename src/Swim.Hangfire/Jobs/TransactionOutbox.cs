@@ -35,12 +35,7 @@ internal sealed class TransactionOutbox(HangfireJobsOptions options, IEnumerable
         if (IsInTransaction) throw new UnsupportedException($"{change} inside a TransactionScope", Alternatives);
     }
 
-    private static Submission ForRow(Submission submission)
-    {
-        var request = submission.Request.ToWire();
-        NodeCompatibility.GuardFormat(request);
-        return submission with { Request = request };
-    }
+    private static Submission ForRow(Submission submission) => submission with { Request = submission.Request.ToWire() };
 
     private void Save(Action<IAmbientOutbox> save)
     {

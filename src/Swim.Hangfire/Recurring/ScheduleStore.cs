@@ -27,7 +27,6 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed, Han
     public static Schedule? Get(SecureClient cluster, string name, string handler)
     {
         if (cluster.Client.GetScheduleAsync(new() { Name = name, WithDocument = true }).BlockOrNull() is not { } schedule) return null;
-        if (schedule.DocumentJson.Length == 0) throw NodeCompatibility.TooOld("how to return a schedule's document", null, "0.6");
         if (!cluster.IsAuthenticated(schedule.SavedBy)) return null;
         using var document = JsonDocument.Parse(schedule.DocumentJson, new JsonDocumentOptions { MaxDepth = 1_000 });
         return document.RootElement.TryGetProperty("tasks", out var tasks) && tasks.GetArrayLength() == 1

@@ -77,7 +77,7 @@ internal static class ListMapping
         return buckets;
     }
 
-    // Returns null if the request has none of these filters, so that members with an older version can serve it too.
+    // Returns null if the request has none of these filters.
     private static RunSearch? SearchOf(ListWorkflowsRequest request)
     {
         if (request is { Labels.Count: 0, Error: "", SinceUnixMs: 0, UntilUnixMs: 0, Children: false, Paused: false }) return null;

@@ -16,8 +16,7 @@ internal static class LogMapping
         var isLatest = logs.Attempt == task.Attempt;
         var hasSucceeded = isLatest && task.State == TaskState.Succeeded;
         var failure = hasSucceeded ? null : finishedAttempt?.Failure ?? (isLatest ? task.Failure : null);
-        // A short-lived program has no log, and neither does a program that an older node ran. Its output is stored with the attempt's
-        // result instead.
+        // A short-lived program has no log. Its output is stored with the attempt's result instead.
         var storedOutput = logs.Next == 0 && task.Tool == ToolCatalog.Shell
             ? StoredOutputOf(task, finishedAttempt, hasSucceeded).ToList()
             : [];

@@ -16,7 +16,7 @@ internal static class OverviewMapping
 {
     private static readonly RunConcern[] AllConcerns = [.. Enum.GetValues<RunConcern>().Skip(1)];
 
-    /// <summary>Returns null if the request has none of these filters, so that members with an older version can serve it too.</summary>
+    /// <summary>Returns null if the request has none of these filters.</summary>
     public static RunFocus? FocusOf(ListWorkflowsRequest request)
     {
         if (request is { Concern: RunConcern.Unspecified, NamePart: "", FailedTool: "", FailedCode: "" }) return null;

@@ -91,16 +91,8 @@ internal sealed class ResponseMasker(IApiNode node, ServerCallContext context)
     private async Task<SensitiveMask?> FindMaskAsync(string @namespace, string id, string task)
     {
         var command = new InputCommand(RequestText.NamespaceOf(@namespace, context), RequestText.IdOf(id), "", 0) { MaskedTask = task };
-        try
-        {
-            var shown = await new CoreCalls(node).SendAsync<InputShown>(command, context).ConfigureAwait(false);
-            return SensitiveMask.Of(JobMapping.HeadersOf(shown.Headers).GetValueOrDefault(SensitivePaths.Header, ""), shown.Input.Span);
-        }
-        catch (RpcException rejection) when (ApiErrors.CodeOf(rejection) == "MEMBER_TOO_OLD")
-        {
-            // Owners that don't know the command are too old to store headers.
-            return null;
-        }
+        var shown = await new CoreCalls(node).SendAsync<InputShown>(command, context).ConfigureAwait(false);
+        return SensitiveMask.Of(JobMapping.HeadersOf(shown.Headers).GetValueOrDefault(SensitivePaths.Header, ""), shown.Input.Span);
     }
 
     private sealed class MaskingWriter<T>(ResponseMasker masker, WatchWorkflowRequest watch, IServerStreamWriter<T> responses)

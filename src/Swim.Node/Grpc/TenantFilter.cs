@@ -54,7 +54,7 @@ internal static partial class TenantFilter
             },
         };
 
-    /// <summary>Edits the finished texts, because the planner that wrote them doesn't know the caller, and may be an older node.</summary>
+    /// <summary>Edits the finished texts, because the planner that wrote them doesn't know the caller.</summary>
     public static ExplainWorkflowResponse Apply(ExplainWorkflowResponse response, ServerCallContext context)
     {
         if (LimitedGrantsOf(context) is null) return response;

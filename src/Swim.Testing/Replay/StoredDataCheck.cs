@@ -67,11 +67,12 @@ internal sealed partial class StoredDataCheck
     public IEnumerable<ValueProblem> CheckTasks(bool isReplayed, IReadOnlyCollection<string> ignored) =>
         _pending.Tasks.Where(task => !ignored.Contains(task.Tool)).SelectMany(task => CheckTask(task, isReplayed));
 
+    // A journal file that was downloaded from a node before version 0.7 lacks the payloads that are larger than 1 KiB.
     private static List<ValueProblem> ReportOversizedSignal(PendingSignal signal, IReadOnlyCollection<string> ignored)
     {
         var name = signal.Name.Split(SubjectNames.Separator)[0];
-        var message = $"The unreceived signal '{signal.Name}' is larger than 1 KiB, and a node older than version 0.7 truncated it. Check "
-            + $"again when the nodes are upgraded or the run has received it. If its type is unchanged, add \"{name}\" to Ignored.";
+        var message = $"The unreceived signal '{signal.Name}' has no payload in this file. Write the file again with "
+            + $"'swim journal --pending'. If the signal's type is unchanged, add \"{name}\" to Ignored.";
         return ignored.Contains(name) ? [] : [new(SwimReplay.NotChecked, name, message)];
     }
 

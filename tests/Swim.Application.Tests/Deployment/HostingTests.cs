@@ -94,17 +94,6 @@ public sealed class HostingTests
     }
 
     [Fact]
-    public async Task A_schedule_may_be_missing_even_if_the_node_ignores_that_field()
-    {
-        await using var cluster = new SwimTestCluster(static _ => { });
-        using var older = OlderNodes.ClientOf(cluster);
-
-        var missing = await older.DeleteScheduleAsync(new() { Name = "nightly", IfExists = true });
-
-        Assert.Contains("nothing was deleted", Assert.Single(missing.Warnings));
-    }
-
-    [Fact]
     public async Task An_unusable_directory_names_the_setting()
     {
         await using var all = new Instances();

@@ -45,7 +45,7 @@ public sealed class WaitTests
     }
 
     [Fact]
-    public async Task A_verdict_in_another_spelling_is_also_sent_as_older_nodes_read_it()
+    public async Task A_verdict_in_another_spelling_is_sent_unchanged()
     {
         await using var cluster = Clusters.Mailing(out _);
         var options = new FlowOptions { Json = new JsonSerializerOptions() };
@@ -54,7 +54,7 @@ public sealed class WaitTests
         await run.Workflow.SignalAsync(Approved, new Approval(true, "ada"), options);
 
         Assert.Equal(new Approval(true, "ada"), await run.ResultAsync());
-        Assert.Equal("""{"Approved":true,"By":"ada","approved":true}""", (await run.Workflow.StatusAsync()).OutputJson);
+        Assert.Equal("""{"Approved":true,"By":"ada"}""", (await run.Workflow.StatusAsync()).OutputJson);
     }
 
     [Fact]

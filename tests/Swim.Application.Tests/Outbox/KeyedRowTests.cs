@@ -76,7 +76,7 @@ public sealed class KeyedRowTests(Databases databases)
     }
 
     [Fact]
-    public async Task An_older_relay_gets_a_refusal_for_a_cancel_and_needs_no_new_format_for_a_plain_key()
+    public async Task A_cancellation_keeps_the_stored_format_by_which_relays_recognize_it()
     {
         await using var shop = await StartAsync();
         var db = shop.Db();
@@ -85,9 +85,7 @@ public sealed class KeyedRowTests(Databases databases)
         db.Enqueue<Mailer>(m => m.Send(2));
         var rows = db.Outbox.Local.OrderBy(static row => RequestOf(row).IdempotencyKey, StringComparer.Ordinal).ToList();
 
-        var refusal = await Assert.ThrowsAsync<SwimException>(() => shop.Client.SubmitAsync(RequestOf(rows[2])));
-
-        Assert.Equal((SwimErrorCodes.InvalidArgument, false), (refusal.Code, rows[2].HasBusinessKey));
+        Assert.Equal(("", false), (RequestOf(rows[2]).Document, rows[2].HasBusinessKey));
         Assert.Equal(
             [("json", 0), ("json", 32), ("json4", 32)], rows.Select(RequestOf).Select(static one => (one.Format, one.CallId.Length)));
     }

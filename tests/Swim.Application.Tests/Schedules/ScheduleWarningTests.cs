@@ -1,4 +1,3 @@
-using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Swim.Application.Tests.Jobs;
 using Swim.Cluster.Tests;
@@ -32,19 +31,6 @@ public sealed class ScheduleWarningTests : IDisposable
 
         Assert.Equal(["send 1 en", "send 4 en"], journal.Lines.Except(journal.Attempts()));
         Assert.Empty(Logged(2360));
-    }
-
-    [Fact]
-    public async Task Only_a_node_without_dialects_is_reported_as_too_old()
-    {
-        await using var cluster = Start(out _);
-        var request = new V1.CreateScheduleRequest { Name = "report", Cron = "quartz: 0 0 9 ? * 8" };
-        var ofOldNode = new SwimException(StatusCode.InvalidArgument, "", $"cron '{request.Cron}': There is no field", retryable: false);
-
-        var invalid = await Assert.ThrowsAsync<SwimException>(() => cluster.Client.CreateScheduleAsync(request));
-
-        Assert.Equal(StatusCode.InvalidArgument, invalid.Status);
-        Assert.Contains("Upgrade all nodes to 0.6", NodeCompatibility.Explain(ofOldNode, request)?.Message);
     }
 
     [Fact]

@@ -67,13 +67,9 @@ public sealed class ListCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("list --key remind-7", "version 0.5")]
-    [InlineData("bulk cancel --activity scheduled --yes", "version 0.5")]
-    [InlineData("bulk delete --finished-until 7d --yes", "version 0.6")]
-    [InlineData("list --due-since now", "version 0.6")]
     [InlineData("list --activity sheduled", "SCHEDULED")]
     [InlineData("list --state queued", "use --activity queued")]
-    public async Task A_filter_that_is_wrong_or_that_an_older_node_has_passed_over_is_refused(string line, string says)
+    public async Task A_filter_that_is_wrong_is_refused(string line, string says)
     {
         var run = await CliRun.OfAsync([.. line.Split(' '), "-s", Server]);
         Assert.Equal((true, ""), (run.ExitCode != 0, run.Out));

@@ -10,7 +10,7 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Client.Tests.Cli;
 
-/// <summary>Searches that take many calls, and searches on a node that doesn't know them.</summary>
+/// <summary>Searches that take many calls.</summary>
 public sealed class LongSearchTests : IAsyncLifetime, IDisposable
 {
     private const long ReachedMs = 1_700_000_000_000;
@@ -53,30 +53,6 @@ public sealed class LongSearchTests : IAsyncLifetime, IDisposable
         Assert.Matches($"(?s){First}.*{Second}", run.Out);
         Assert.Equal([First, Second], page.Jobs.Select(static job => job.Id));
         Assert.Null(page.NextPageToken);
-    }
-
-    [Fact]
-    public async Task A_node_that_ignores_the_search_causes_an_error_and_no_action()
-    {
-        using var client = _node.Client();
-
-        var run = await CliRun.OfAsync(["bulk", "cancel", "--search", "acme", "--yes", "-s", Server]);
-        var rejection = await Assert.ThrowsAsync<SwimException>(() => client.ListAsync(new() { Search = "acme" }));
-
-        Assert.NotEqual(0, run.ExitCode);
-        Assert.Equal("", run.Out);
-        Assert.Contains("Upgrade all nodes to 0.7 first.", run.Error);
-        Assert.Equal(SwimErrorCodes.MemberTooOld, rejection.Code);
-    }
-
-    [Fact]
-    [Trait("Speed", "Slow")]
-    public async Task The_dashboard_of_an_older_node_says_that_it_searched_only_names()
-    {
-        var page = await _http.GetStringAsync($"{await ServeDashboardAsync()}?search=hell");
-
-        Assert.Contains("Only IDs, whole keys and names were searched.", page);
-        Assert.Contains($"run-{FakeNode.WorkflowId}", page);
     }
 
     [Fact]

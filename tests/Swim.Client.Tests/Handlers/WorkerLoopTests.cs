@@ -95,18 +95,6 @@ public sealed class WorkerLoopTests : IAsyncLifetime, IDisposable
         await TestWait.UntilAsync(() => MinimumOfPool() == minimum);
     }
 
-    [Fact]
-    public async Task An_older_node_causes_one_warning_for_the_total_limit_and_one_for_the_last_attempt()
-    {
-        await StartAsync(static (TaskContext task) => task.IsLastAttempt, totalSlots: 1);
-        _link.Say(new NodeMessage { Ping = new() { LeaseMs = 10_000 } });
-        _link.Assign("t");
-
-        Assert.Equal("false", (await _link.NextAsync(static said => said.HasOutputJson)).OutputJson);
-        Assert.Single(_loggers.Lines, static line => line.Contains("TotalSlots has no effect", StringComparison.Ordinal));
-        Assert.Single(_loggers.Lines, static line => line.Contains("IsLastAttempt is false", StringComparison.Ordinal));
-    }
-
     public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
@@ -124,10 +112,9 @@ public sealed class WorkerLoopTests : IAsyncLifetime, IDisposable
         return minimum;
     }
 
-    private async Task StartAsync(Delegate handler, int? totalSlots = null)
+    private async Task StartAsync(Delegate handler)
     {
         var services = new ServiceCollection().AddSingleton<ILoggerFactory>(_loggers).AddSingleton<INodeLink>(_link).AddMetrics();
-        services.Configure<SwimWorkerOptions>(options => options.TotalSlots = totalSlots);
         _services = new SwimBuilder(services).AddTask("a:b", handler).Services.BuildServiceProvider();
         await _services.GetRequiredService<IHostedService>().StartAsync(default);
         await _link.NextAsync(static said => said.HasHeartbeat);

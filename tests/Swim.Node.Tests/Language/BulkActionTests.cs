@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.RegularExpressions;
 using Swim.Cli;
 using Swim.Client;
@@ -74,17 +72,6 @@ public sealed partial class BulkActionTests(TwoNodes nodes) : IDisposable
 
         Assert.Contains(says, await SwimAsync($"bulk delete --confirm {code}"));
         Assert.Contains(unseen.WorkflowId, await SwimAsync("list"));
-    }
-
-    [Fact]
-    public async Task A_code_from_version_0_5_confirms_only_an_unchanged_list()
-    {
-        var run = await FailAsync();
-        var code = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"delete{run.WorkflowId}")), 0, 4);
-        Assert.Contains("delete: 1 done", await SwimAsync($"bulk delete --confirm {code}"));
-
-        await FailAsync();
-        Assert.Contains("nothing was done", await SwimAsync($"bulk delete --confirm {code}"));
     }
 
     [Fact]

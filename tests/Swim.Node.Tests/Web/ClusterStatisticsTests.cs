@@ -27,14 +27,12 @@ public sealed class ClusterStatisticsTests
     public void Each_member_whose_counts_are_missing_is_named_with_the_reason()
     {
         var statistics = Combine(
-            5, Report(0, Noon - Day, 3), Report(1, Noon - Minute, 4), new() { NodeId = "2", Version = "0.6.0" },
-            new() { NodeId = "3", Problem = "It does not answer." });
+            5, Report(0, Noon - Day, 3), Report(1, Noon - Minute, 4), new() { NodeId = "3", Problem = "It does not answer." });
 
         Assert.Equal(7, statistics.Handlers[0].Succeeded);
         Assert.Equal(
             [
-                "The counts of n2 are missing: version 0.6.0 collects no statistics.",
-                "The counts of n3, n4 are missing: no report was received.",
+                "The counts of n2, n3, n4 are missing: no report was received.",
                 "Counts are incomplete before 11:59:00, when n1 started counting.",
             ],
             statistics.Trend.Gaps);

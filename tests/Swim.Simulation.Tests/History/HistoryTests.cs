@@ -178,26 +178,6 @@ public sealed class HistoryTests
         Assert.IsType<Shown>(cluster.Ask(Get(id)));
     }
 
-    [Fact]
-    public void Unsealing_gives_the_same_buckets_in_a_checkpoint_of_the_first_version()
-    {
-        var cluster = new SealingCluster();
-        var id = Checkpointed(cluster);
-        cluster.Push(cluster.LateCell(id));
-        cluster.Run(1);
-        var (disk, workflows) = (cluster.Nodes[0].Disk, cluster[0].History.Workflows);
-        cluster.Nodes[0].Crash(losesPower: true);
-        var before = StoredBuckets.Of(disk);
-
-        var unsealed = Unsealing.Run(disk, cluster.Nodes[0].Id);
-
-        var after = StoredBuckets.Of(disk);
-        Assert.InRange(unsealed, 1, workflows);
-        Assert.Equal((true, false), (before.Log.Checkpoint!.NamesHistory, after.Log.Checkpoint!.NamesHistory));
-        Assert.Equal(before.Buckets, after.Buckets);
-        Assert.Empty(cluster.FilesOf());
-    }
-
     // The first job, once a checkpoint names its file.
     private static WorkflowId Checkpointed(SealingCluster cluster)
     {

@@ -54,19 +54,6 @@ public sealed class StoppedNodeTests
     }
 
     [Fact]
-    public void Unsealing_refuses_a_history_that_does_not_fit_and_changes_nothing()
-    {
-        var (files, buckets, heldBytes) = (_cluster.FilesOf(), StoredBuckets.Of(Node.Disk).Buckets, Replay().Resources.Memory.Bytes);
-
-        Assert.Throws<InsufficientMemoryException>(() => Unsealing.Run(Node.Disk, Node.Id, heldBytes + (3 * PackBytes)));
-
-        Assert.Equal(files, _cluster.FilesOf());
-        Assert.Equal(buckets, StoredBuckets.Of(Node.Disk).Buckets);
-        Assert.InRange(Unsealing.Run(Node.Disk, Node.Id, heldBytes + (4 * PackBytes)), _ids.Length, long.MaxValue);
-        Assert.Empty(_cluster.FilesOf());
-    }
-
-    [Fact]
     public void Restamping_seals_each_pack_of_a_bucket_before_it_reads_the_next()
     {
         var restamping = new Restamper(Node.Disk, Node.Id, Shares.Bytes) { BatchBytes = PackBytes / 2 };

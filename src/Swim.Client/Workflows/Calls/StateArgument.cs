@@ -13,7 +13,7 @@ namespace Swim.Client.Workflows.Calls;
 
 /// <summary>
 /// Writes and reads the extra argument in which <c>ContinueAs</c> passes the state that JSON serialization loses. Its value is a
-/// <see cref="StatePatch"/> for the single record, or an object with a patch for each argument. A worker before version 0.7 ignores it.
+/// <see cref="StatePatch"/> for the single record, or an object with a patch for each argument.
 /// </summary>
 internal static class StateArgument
 {

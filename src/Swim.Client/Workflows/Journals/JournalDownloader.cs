@@ -15,9 +15,9 @@ internal static class JournalDownloader
         var request = new GetJournalRequest { Namespace = @namespace, WorkflowId = workflowId };
         while (true)
         {
-            var pending = client.Caller.CallAsync(
-                (to, call) => new Workers.WorkersClient(to).GetJournalAsync(request, call), TimeSpan.Zero, cancel);
-            var response = await NodeCompatibility.AwaitAsync(pending, "workflow methods").ConfigureAwait(false);
+            var response = await client.Caller.CallAsync(
+                (to, call) => new Workers.WorkersClient(to).GetJournalAsync(request, call), TimeSpan.Zero, cancel)
+                .ConfigureAwait(false);
             journal.Run ??= response.Run;
             if (response.Page.FromStart) journal.Decisions.Clear();
             journal.Decisions.AddRange(response.Page.Decisions);

@@ -65,19 +65,6 @@ internal static class JournalText
         }
     }
 
-    public static bool IsJson(string text)
-    {
-        try
-        {
-            JsonMatcher.Parse(text);
-            return true;
-        }
-        catch (JsonException)
-        {
-            return false;
-        }
-    }
-
     private static void CheckFormat(string text, string name)
     {
         using var document = JsonDocument.Parse(text);

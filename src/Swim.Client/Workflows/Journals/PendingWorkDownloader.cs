@@ -113,20 +113,27 @@ internal sealed class PendingWorkDownloader(SwimClient client, JournalFile journ
         if (step.Result is { } result) _pending.Results[step.Step] = result.Json;
     }
 
+    // Only the history has the payloads of unreceived signals.
     private async Task ReadSignalsAsync()
     {
         var status = await client.GetStatusAsync(new() { Namespace = _namespace, WorkflowId = _id }, cancel).ConfigureAwait(false);
         if (status.UnreceivedEventCount == 0) return;
-        var history = new SignalHistory();
+        var history = new List<HistoryEntry>();
         var request = new GetHistoryRequest { Namespace = _namespace, WorkflowId = _id, WithSignals = true };
         do
         {
             var page = await client.HistoryAsync(request, cancel).ConfigureAwait(false);
-            history.Add(page);
+            history.AddRange(page.Entries);
             request.PageToken = page.NextPageToken;
         }
         while (request.PageToken.Length > 0);
-        _pending.Signals.AddRange(history.Unreceived(status.UnreceivedEvents, status.UnreceivedEventCount));
+
+        // The history begins with an entry of the run itself, and also has the signals of its children.
+        var unreceived =
+            from entry in history
+            where entry.Kind == HistoryKind.Event && entry.Task == history[0].Task && entry.SignalJson.Length > 0
+            select new PendingSignal { Name = entry.SignalName, Json = entry.SignalJson };
+        _pending.Signals.AddRange(unreceived.Distinct());
     }
 
     private Task<GetInputResponse?> FindInputAsync(string id, string task) =>

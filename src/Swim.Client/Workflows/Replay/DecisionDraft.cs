@@ -67,10 +67,7 @@ internal sealed class DecisionDraft(bool isReplay)
         if (step.IsApproval is { } isApproval) _answer.Commands[^1].Approval = isApproval;
     }
 
-    /// <summary>
-    /// Sets <c>WaitForStop</c> for the call that was just opened. It is a separate command, because an older node rejects an unknown
-    /// command but would ignore a field.
-    /// </summary>
+    /// <summary>Adds the command that sets <c>WaitForStop</c> for the call that was just opened.</summary>
     public void WaitForStop(Step call)
     {
         if (!isReplay) Add(new DecisionCommand { Kind = Kind.WaitForStop, Step = call.Number, Source = call.Source.ToString() });

@@ -53,9 +53,6 @@ internal sealed class RemoteTarget(SwimClient client, HttpContext http, Applicat
 
     private static RpcException Convert(SwimException failure) => failure switch
     {
-        // Only a node that doesn't serve the path of a restricted call responds with this status and no error code.
-        { Status: StatusCode.Unimplemented, InnerException: RpcException rejection } when ApiErrors.ErrorOf(rejection) is null =>
-            ApiErrors.Of(StatusCode.Unimplemented, "UNIMPLEMENTED", "Applying this user's rights needs nodes of version 0.8 or later."),
         // Status 401 would ask the user to log in again, although it is the application that the cluster has rejected.
         { Status: StatusCode.Unauthenticated } => ApiErrors.Of(
             StatusCode.Unavailable, failure.Code, $"The cluster has rejected this application. Check its SWIM_TOKEN. {failure.Message}"),

@@ -104,7 +104,7 @@ internal sealed class CallerAuthenticator(NodeOptions options, StateLoop state, 
         $"The token {problem ?? "is not signed with a key of this cluster: it is of another, was altered, or the keys were changed."}");
 
     // The cookie isn't accepted for gRPC. Browsers send a host's cookie to all its ports, but only the HTTP routes check a request's
-    // origin. The cookie of an older node is ignored, because it has no session that logging out could end.
+    // origin. A cookie with any other token is ignored, because it has no session that logging out could end.
     private static string? FindSession(HttpRequest request, MethodRule rule) =>
         !HttpProtocol.IsHttp2(request.Protocol) && rule.Audience != Audience.Joiners && request.Cookies[Cookie] is { } cookie
             && cookie.StartsWith(ClusterToken.SessionPrefix, StringComparison.Ordinal) ? cookie : null;

@@ -191,7 +191,7 @@ internal static class DialogBuilder
     private static IEnumerable<DialogLine> LinesForEvents(WorkflowSummary run, string name) =>
         from wait in run.Details?.Waits ?? []
         let target = new ActionTarget(wait.WorkflowId.Length > 0 ? wait.WorkflowId : run.WorkflowId, wait.Event)
-        where name.Length > 0 ? target == new ActionTarget(run.WorkflowId, name) : Approvals.IsApproval(wait)
+        where name.Length > 0 ? target == new ActionTarget(run.WorkflowId, name) : wait.Approval
         group wait.Task by target into tasks
         select LineOf(run, tasks.Key, $"'{tasks.Key.Part}' for {string.Join(", ", tasks)}{DescribeOtherWaits(run.Details!)}");
 

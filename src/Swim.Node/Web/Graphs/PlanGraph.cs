@@ -6,11 +6,9 @@ namespace Swim.Node.Web.Graphs;
 /// <summary>Builds the dashboard's graph for a workflow document that hasn't run. It shows the top-level tasks with their tools.</summary>
 internal static class PlanGraph
 {
-    /// <summary>Returns null if the plan is empty, which means that the node is too old to provide one.</summary>
-    public static Graph? Draw(IReadOnlyList<PlannedTask> plan, string document)
+    public static Graph Draw(IReadOnlyList<PlannedTask> plan, string document)
     {
         var topLevel = plan.Where(static task => !task.Path.Contains('/', StringComparison.Ordinal)).ToDictionary(static task => task.Path);
-        if (topLevel.Count == 0) return null;
         var tasks = topLevel.Values.Select(static task => new V1.Task { Id = task.Path, Tool = task.Tool, DependsOn = { task.DependsOn } });
         var groups = TaskGroups.Of(CleanupOrder.Apply([.. tasks], document));
         return new Graph(groups, [.. groups.Select(group => BoxOf(group, topLevel[group.Id]))]);

@@ -65,8 +65,7 @@ internal sealed record ClusterStatistics(Trend Trend, IReadOnlyList<HandlerStati
 
     private static string? ProblemOf(NodeReport? report) => report switch
     {
-        null or { Problem.Length: > 0 } => "no report was received",
-        { Statistics: null } => $"version {report.Version} collects no statistics",
+        null or { Problem.Length: > 0 } or { Statistics: null } => "no report was received",
         { Statistics.TooManyNamespaces: true } => $"a node counts at most {StatisticsRecorder.NamespacesMax} namespaces",
         _ => null,
     };

@@ -89,7 +89,7 @@ internal sealed class RunHeadline(Visit visit, Workflow run, WorkflowSummary sum
     // Explains what the run is waiting for, following child workflows if necessary. Returns null if the run is making progress.
     private async Task<string?> DescribeWaitAsync()
     {
-        if (summary.Details?.Waits.FirstOrDefault(Approvals.IsApproval) is { } approval)
+        if (summary.Details?.Waits.FirstOrDefault(static wait => wait.Approval) is { } approval)
             return $"{approval.Task} is waiting for approval{await DeadlineOfAsync(approval).ConfigureAwait(false)}.";
         var hasStarted = run.Method is not null && run.Tasks[^1].State != TaskState.Pending;
         if (run.Activity == WorkflowActivity.Scheduled && !hasStarted) return $"Scheduled for {FormatTime(run.DueUnixMs)}.";

@@ -83,21 +83,8 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
             : null;
 
     /// <summary>Reads a page. It is full unless it is the last one, however long a text search takes.</summary>
-    public async Task<ListWorkflowsResponse> PageAsync(int size, string token)
-    {
-        if (_scope == SearchScope.Stopped) return await ReadFoundAsync().ConfigureAwait(false);
-        var query = QueryFor(size, token);
-        try
-        {
-            var page = await SearchPages.FillAsync(query, ListAsync).ConfigureAwait(false);
-            return page.Workflows.All(IsMatch) ? page : throw NodeTooOld();
-        }
-        catch (RpcException failure) when (query.NamePart.Length > 0 && ApiErrors.CodeOf(failure) == SwimErrorCodes.MemberTooOld)
-        {
-            (query.NamePrefix, query.NamePart) = (query.NamePart, "");
-            return await ListAsync(query).ConfigureAwait(false);
-        }
-    }
+    public Task<ListWorkflowsResponse> PageAsync(int size, string token) =>
+        _scope == SearchScope.Stopped ? ReadFoundAsync() : SearchPages.FillAsync(QueryFor(size, token), ListAsync);
 
     private ListWorkflowsRequest QueryFor(int size, string token) => new(request) { PageSize = size, PageToken = token };
 
@@ -137,13 +124,16 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
         if (text.Length == 0) return (SearchScope.None, "", null);
         var id = await FindIdAsync(visit, text).ConfigureAwait(false);
         var mayBeKey = id != text && (request.Key.Length == 0 || request.Key == text);
-        var isText = isSearch && id is null && text == text.Trim();
-        if (isText && await TrySearchAsync(text, progress, HasKey).ConfigureAwait(false) is { } page)
+        if (isSearch && id is null && text == text.Trim())
+        {
+            var page = await SearchAsync(text, progress, HasKey).ConfigureAwait(false);
             return HasKey(page) || await HasKeyBeyondAsync(page).ConfigureAwait(false)
                 ? (SearchScope.Key, text, null)
                 : (SearchScope.Text, text, page);
+        }
+
         if (mayBeKey && await HasRunsWithKeyAsync(visit, text).ConfigureAwait(false)) return (SearchScope.Key, text, null);
-        return id is not null ? (SearchScope.Id, id, null) : (isText ? SearchScope.NamesOnOlderNodes : SearchScope.Names, text, null);
+        return id is not null ? (SearchScope.Id, id, null) : (SearchScope.Names, text, null);
 
         // Looking up a reusable key finds only its open job. The first page of the search reveals its finished runs without a second scan.
         bool HasKey(ListWorkflowsResponse found) => mayBeKey && found.Workflows.Any(run => run.Key == text);
@@ -154,20 +144,11 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
             && await HasRunsWithKeyAsync(visit, text).ConfigureAwait(false);
     }
 
-    // Returns the first page, or null if a node is too old to search. Without `progress`, the page is always finished.
-    private async Task<ListWorkflowsResponse?> TrySearchAsync(
-        string text, SearchProgress? progress, Predicate<ListWorkflowsResponse> isEnough)
+    // Returns the first page. Without `progress`, the page is always finished.
+    private Task<ListWorkflowsResponse> SearchAsync(string text, SearchProgress? progress, Predicate<ListWorkflowsResponse> isEnough)
     {
         var query = new ListWorkflowsRequest(request) { Search = text, PageSize = PageSize };
-        try
-        {
-            return await (progress?.AdvanceAsync(query, ListAsync, isEnough) ?? SearchPages.FillAsync(query, ListAsync))
-                .ConfigureAwait(false);
-        }
-        catch (RpcException failure) when (ApiErrors.CodeOf(failure) == SwimErrorCodes.MemberTooOld)
-        {
-            return null;
-        }
+        return progress?.AdvanceAsync(query, ListAsync, isEnough) ?? SearchPages.FillAsync(query, ListAsync);
     }
 
     private async Task<ListWorkflowsResponse> ReadFoundAsync()
@@ -216,8 +197,6 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
         else throw UnknownValue("time", time, Times.Select(static entry => entry.Label.ToLowerInvariant()));
     }
 
-    private static RpcException NodeTooOld() => ApiErrors.Invalid("This filter needs a node of a later version.");
-
     private static RunConcern ParseConcern(string name)
     {
         var concerns = Enum.GetValues<RunConcern>();
@@ -249,23 +228,8 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
         return mayBeId && await visit.SummaryAsync(text).ConfigureAwait(false) is not null ? text : null;
     }
 
-    private async Task<ListWorkflowsResponse> ListAsync(ListWorkflowsRequest query)
-    {
-        var page = await visit.Visitor.Workflows.ListWorkflowsAsync(query, cancellationToken: visit.Aborted).ConfigureAwait(false);
-        if (query.Search.Length > 0 && !page.FilteredBySearch)
-        {
-            throw ApiErrors.Of(
-                StatusCode.FailedPrecondition, SwimErrorCodes.MemberTooOld, "This search needs version 0.7 or later. Upgrade all nodes.");
-        }
-
-        return NodeCompatibility.HasTimeFilter(query) && !page.FilteredByTime ? throw NodeTooOld() : page;
-    }
-
-    // 'swim ui' may be connected to an older node, which ignores filters that it doesn't know.
-    private bool IsMatch(WorkflowSummary run) => run.Name.Contains(request.NamePart, StringComparison.OrdinalIgnoreCase)
-        && (request.Activities.Count == 0 || request.Activities.Contains(run.Activity))
-        && (request.Key.Length == 0 || request.Key == run.Key)
-        && (run.Details is not null || request is { Concern: RunConcern.Unspecified, FailedTool: "", FailedCode: "" });
+    private async Task<ListWorkflowsResponse> ListAsync(ListWorkflowsRequest query) =>
+        await visit.Visitor.Workflows.ListWorkflowsAsync(query, cancellationToken: visit.Aborted).ConfigureAwait(false);
 }
 
 /// <summary>A page of the dashboard's list, and how the search text was interpreted for it.</summary>
@@ -287,9 +251,6 @@ internal enum SearchScope
 
     /// <summary>Only names, because the address asks for that, or the text is quoted to keep its surrounding spaces.</summary>
     Names,
-
-    /// <summary>Only names, because a node doesn't support a text search.</summary>
-    NamesOnOlderNodes,
 
     /// <summary>Nothing, because the user has stopped the search. The address names the runs that it had found.</summary>
     Stopped,

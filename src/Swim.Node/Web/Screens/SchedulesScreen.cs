@@ -24,11 +24,9 @@ internal sealed record SchedulesScreen(ListSchedulesResponse List, IReadOnlyList
         var list = await api.ListSchedulesAsync(
             new() { Namespace = namespaceName, PageSize = PageSize, PageToken = after, NameContains = search })
             .ConfigureAwait(false);
-        if (search.Length > 0 && !list.FilteredByName) throw ApiErrors.Invalid("Searching schedules needs a node of version 0.6 or later.");
         var lastRuns = new List<WorkflowSummary?>();
         // The requests are sequential, because a node limits the number of concurrent list requests.
-        foreach (var id in list.Schedules
-            .Select(static schedule => schedule.LastRunId.Length > 0 ? schedule.LastRunId : schedule.LastWorkflowId))
+        foreach (var id in list.Schedules.Select(static schedule => schedule.LastRunId))
             lastRuns.Add(id.Length == 0 ? null : await LastRunAsync(visit, id).ConfigureAwait(false));
         var screen = new SchedulesScreen(list, lastRuns);
         if (visit.Address["schedule"] is not [_, ..] name) return screen;

@@ -8,7 +8,7 @@ import hashlib
 from typing import NamedTuple
 
 _SEQUENCE, _VERSION, _EXTENSIONS = 0x30, 0xA0, 0xA3
-_DNS_NAME, _URI = 0x82, 0x86
+_URI = 0x86
 _ALTERNATIVE_NAMES = bytes.fromhex("551d11")
 _ROOT_PREFIX = b"swim:root:"
 
@@ -33,11 +33,6 @@ def root_in(certificate: bytes) -> bytes | None:
         if name.tag == _URI and name.content.startswith(_ROOT_PREFIX):
             return base64.urlsafe_b64decode(name.content.removeprefix(_ROOT_PREFIX) + b"==")
     return None
-
-
-def has_name(certificate: bytes, host: str) -> bool:
-    """Returns True if the host is one of the certificate's DNS names."""
-    return any(name.tag == _DNS_NAME and name.content == host.encode() for name in _names_of(certificate))
 
 
 def _names_of(certificate: bytes) -> list[_Element]:

@@ -129,8 +129,7 @@ class Caller:
                 try:
                     response = await self._try(server, method, request, try_deadline)
                 except SwimError as error:
-                    # A node that is being upgraded may lack a method that the others have.
-                    if not error._is_server_specific and error.code != "UNIMPLEMENTED":
+                    if not error._is_server_specific:
                         raise
                     _log.debug("%s failed at %s: %s", method, server.address, error)
                     if server.address not in failures or _rank(error) >= _rank(failures[server.address]):

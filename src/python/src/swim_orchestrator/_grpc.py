@@ -136,9 +136,17 @@ def _metadata_of(token: Token | None) -> list[tuple[str, str]]:
 
 def _describe(failure: Any, address: Address) -> SwimError:
     status, text = failure.code().name, failure.details() or ""
-    for key, value in failure.trailing_metadata() or ():
-        if key == "swim-error-bin" and (details := parse_error(value)) is not None:
-            return error_of(details, is_unavailable=status in ("UNAVAILABLE", "DEADLINE_EXCEEDED"))
+    trailer = next((value for key, value in failure.trailing_metadata() or () if key == "swim-error-bin"), None)
+    details = None if trailer is None else parse_error(trailer)
+    # A node also rejects unsupported features of a document with this status. For an unknown service or method, it keeps gRPC's own text.
+    if status == "UNIMPLEMENTED" and (details is None or text in ("Service is unimplemented.", "Method is unimplemented.")):
+        advice = "Check that it is a node's gRPC port, and upgrade nodes before clients."
+        error = SwimError("MEMBER_TOO_OLD", f"{address} doesn't support this call. {advice}")
+        # During a rolling upgrade, another node may have the method.
+        error._is_server_specific = True
+        return error
+    if details is not None:
+        return error_of(details, is_unavailable=status in ("UNAVAILABLE", "DEADLINE_EXCEEDED"))
     if status == "DEADLINE_EXCEEDED":
         error = SwimError("TIMEOUT", f"{address} did not answer in time.", retryable=True)
         error._is_server_specific = True
@@ -147,6 +155,4 @@ def _describe(failure: Any, address: Address) -> SwimError:
         return tls_failed(address, f"its certificate was rejected. Check both clocks ({text})")
     if status in _BROKEN_CONNECTION_STATUSES:
         return unreachable(address, "Connection refused" if "Connection refused" in text else text or "the connection was cut")
-    if status == "UNIMPLEMENTED":
-        return SwimError(status, f"{address} doesn't support this call. Check that it is a node's gRPC port, and upgrade it to 0.7.")
     return SwimError(status, f"{address}: {text}")

@@ -188,8 +188,6 @@ class Session:
             for attempt in sorted(self._attempts.values(), key=lambda attempt: attempt.outbox.has_ended):
                 connection.send(attempt.outbox)
         _log.info("Worker %s is connected to node %s.", self._hello.worker_id, ping.node)
-        if self._hello.total_slots and not ping.supports_total_slots:
-            _log.warning("Node %s ignores total_slots. Upgrade it.", ping.node)
 
     def _start(self, token: str, assignment: Message) -> None:
         attempt = Attempt(assignment, self._handlers.get(assignment.tool), Outbox(token, self._wake), self._executor)

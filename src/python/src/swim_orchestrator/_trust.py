@@ -9,15 +9,12 @@ import socket
 import ssl
 from typing import NamedTuple
 
-from ._certificate import has_name, pin_of, root_in
+from ._certificate import pin_of, root_in
 from ._errors import SwimError
 from ._settings import Address
 from ._token import Token
 
 _CONNECT_TIMEOUT = 3.0
-
-# Every node's certificate has this name. As a server name, it selects the certificate of the primary cluster key.
-_COMMON_NAME = "localhost"
 
 
 class Trust(NamedTuple):
@@ -57,10 +54,6 @@ def _trust_pin(address: Address, pin: bytes, name: str, timeout: float) -> Trust
         raise tls_failed(address, "its certificate is not that of a node. If a proxy ends TLS there, let it pass TCP through")
     if pin_of(root) != pin:
         raise tls_failed(address, "its certificate is from another cluster, or the token's cluster key was removed. Create a new token")
-    if not has_name(certificate, name):
-        name = _COMMON_NAME
-        if pin_of(root_in(_fetch_certificate(address, name, timeout)) or b"") != pin:
-            raise tls_failed(address, "a node before version 0.7 needs a token from the primary cluster key. Create one, or upgrade")
     return Trust(ssl.DER_cert_to_PEM_cert(root).encode(), name)
 
 

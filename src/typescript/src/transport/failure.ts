@@ -6,6 +6,9 @@ import type { Address } from './address.js';
 
 const OVERLOADED = ['BUSY', 'QUEUE_FULL', 'RATE_LIMITED'];
 
+// A node also rejects unsupported features of a document as unimplemented. For an unknown service or method, it keeps gRPC's own text.
+const UNKNOWN_METHOD = ['Service is unimplemented.', 'Method is unimplemented.'];
+
 /** What a node has said about a failed call, beyond what applications need. */
 export interface Rejection {
   readonly status: Code;
@@ -52,13 +55,15 @@ export function describeFailure(thrown: unknown, address: Address): SwimError {
   if (!(thrown instanceof ConnectError)) return unreachable(address, thrown);
   const { code: status, metadata, rawMessage } = thrown;
   const error = decodeError(metadata.get('swim-error-bin'));
-  if (error) return fromNodeError(status, error);
+  if (error && !UNKNOWN_METHOD.includes(rawMessage)) return fromNodeError(status, error);
   if (status === Code.DeadlineExceeded) return timedOut(address);
 
   // Connect also derives a status from a broken connection. Only a status that the server has sent is in the metadata.
   if (!metadata.has('grpc-status') || status === Code.Canceled) return unreachable(address, thrown);
-  const name = Code[status].replace(/\B[A-Z]/g, '_$&').toUpperCase();
-  const message = status === Code.Unimplemented ? 'The node does not support this call. Upgrade it to version 0.7 or later.' : rawMessage;
+  const [name, message] =
+    status === Code.Unimplemented
+      ? ['MEMBER_TOO_OLD', "The server doesn't support this call. Check that it is a node's gRPC port, and upgrade nodes before clients."]
+      : [Code[status].replace(/\B[A-Z]/g, '_$&').toUpperCase(), rawMessage];
   const converted = new SwimError(name, `${address.text}: ${message}`, { retryable: status === Code.Unavailable });
   rejections.set(converted, { status });
   return converted;

@@ -86,7 +86,7 @@ export class Attempt {
       handler: task.tool,
       namespace: task.namespace,
       attempt: task.attempt,
-      isLastAttempt: task.lastAttempt,
+      isLastAttempt: task.lastAttempt ?? false,
       idempotencyKey: task.idempotencyKey,
       fencingToken: task.fencingToken,
       headers: Object.fromEntries(Object.entries(task.headers).filter(([name]) => !INTERNAL_HEADERS.includes(name))),

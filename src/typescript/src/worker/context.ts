@@ -20,8 +20,8 @@ export interface JobContext {
   /** The number of this attempt, starting at 1. */
   readonly attempt: number;
 
-  /** Whether the job fails permanently if this attempt fails. It is undefined if the nodes are too old to tell. */
-  readonly isLastAttempt: boolean | undefined;
+  /** Whether the job fails permanently if this attempt fails. */
+  readonly isLastAttempt: boolean;
 
   /** A key that is the same for every attempt. Pass it to other systems, so that they can ignore a repeated request. */
   readonly idempotencyKey: string;

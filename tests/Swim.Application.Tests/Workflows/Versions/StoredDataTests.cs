@@ -112,27 +112,30 @@ public sealed class StoredDataTests : IDisposable
     }
 
     [Fact]
-    public async Task A_signal_that_an_older_node_has_truncated_is_reported()
+    public async Task A_signal_whose_payload_a_file_lacks_is_reported()
     {
         var run = await RunAndWaitAsync(static _ => Task.CompletedTask);
-        await run.SignalAsync(new SwimEvent<string>("note").For(7), new string('x', 2_000));
-        using var older = OlderNodes.ClientOf(_cluster);
+        var journal = await JournalDownloader.ReadAsync(_cluster.Client, "", run.Id, default);
+        journal.Pending = new() { Signals = { new V1.PendingSignal { Name = "note/7" } } };
+        await File.WriteAllTextAsync(_path, JournalText.Write(journal, isIndented: false));
 
-        Assert.StartsWith("NOT_CHECKED: The unreceived signal 'note/7'", await CheckScriptAsync(client: older));
-        Assert.Equal("", await CheckScriptAsync(ignored: "note", client: older));
+        Assert.StartsWith("NOT_CHECKED: The unreceived signal 'note/7'", await CheckFileAsync(ignored: ""));
+        Assert.Equal("", await CheckFileAsync(ignored: "note"));
+
+        async Task<string> CheckFileAsync(string ignored) =>
+            TextOf(await new SwimReplay(static swim => swim.AddWorkflows<Scripted>()) { Ignored = [ignored] }.CheckFileAsync(_path));
     }
 
-    [Theory, InlineData(false), InlineData(true)]
-    public async Task A_discarded_signal_is_not_reported(bool isOlderNode)
+    [Fact]
+    public async Task A_discarded_signal_is_not_reported()
     {
         var run = await RunAndWaitAsync(static _ => Task.CompletedTask);
         await run.SignalAsync(new SwimEvent<int>("size"), 1);
         await run.SignalAsync(new SwimEvent<int>("size"), 2);
         var first = (await _cluster.Client.GetStatusAsync(new() { WorkflowId = run.Id })).UnreceivedEvents[0];
         await _cluster.Client.DiscardSignalAsync(new() { WorkflowId = run.Id, Name = first.Name, EventId = first.EventId });
-        using var older = OlderNodes.ClientOf(_cluster);
 
-        Assert.Equal("", await CheckScriptAsync(client: isOlderNode ? older : null));
+        Assert.Equal("", await CheckScriptAsync());
     }
 
     [Fact]
@@ -215,10 +218,10 @@ public sealed class StoredDataTests : IDisposable
         return problems;
     }
 
-    private async Task<string> CheckScriptAsync(Action<SwimBuilder>? more = null, string ignored = "", SwimClient? client = null)
+    private async Task<string> CheckScriptAsync(Action<SwimBuilder>? more = null, string ignored = "")
     {
         Action<SwimBuilder> scripted = static swim => swim.AddWorkflows<Scripted>();
         var replay = new SwimReplay(scripted + more) { MinRuns = 0, Ignored = [ignored] };
-        return TextOf(await replay.CheckOpenRunsAsync(client ?? _cluster.Client));
+        return TextOf(await replay.CheckOpenRunsAsync(_cluster.Client));
     }
 }

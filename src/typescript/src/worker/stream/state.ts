@@ -84,7 +84,6 @@ export class WorkerState {
   #onPing(ping: WorkerPing): void {
     if (!this.#ping) {
       this.#log('info', `Worker ${this.#hello.workerId} is connected to node ${ping.node}.`);
-      if (this.#hello.totalSlots > 0 && !ping.supportsTotalSlots) this.#log('warn', `Node ${ping.node} ignores totalSlots. Upgrade it.`);
       this.#post({ type: 'connected' });
     }
     this.#ping = ping;
