@@ -12,7 +12,7 @@
 #   chaos/run.sh scale [--tasks N] [--keys N]              3 to 7 to 3 nodes (default 10,000 at-most-once tasks, 5,000 contested keys)
 #   chaos/run.sh polyglot                 2,000 runs with steps in C#, TypeScript and Python under kills, a partition and a key rotation
 #   chaos/run.sh tcp-blocked|tcp-inbound|mtu-black-hole|cut-pair|clock-tls    one of three nodes answers probes, but can't be called
-#   chaos/run.sh upgrade|to-tls --older COMMIT|FOLDER
+#   chaos/run.sh upgrade|upgrade-stopped|upgrade-refused|to-tls --older COMMIT|FOLDER    the second and third need 0.6.0 or earlier
 #   chaos/run.sh upgrade-entities --older COMMIT           the deposits of `entities` during a rolling upgrade from that commit
 #   chaos/run.sh power-loss --without-sync
 # --seconds: how long the load goes on before the fault, during it and after it (default 8 each). Below 4, repeated faults have few rounds.
@@ -38,7 +38,7 @@ readonly PLAIN=(kill kill-loop restart-all pause power-loss disk-full disk-short
 readonly CUTS=(partition-three-way partition-one-way partition-bridged partition-flapping)
 readonly MIXED=("${CUTS[@]}" loss-5 loss-20 loss-50 delay thin-link clock-jump clock-drift slow-node fsync-fails fsync-slow
   fsync-hangs join-20 clone retry-storm centre)
-readonly UPGRADES=(upgrade upgrade-entities to-tls)
+readonly UPGRADES=(upgrade upgrade-entities upgrade-stopped upgrade-refused to-tls)
 readonly BROKEN_LINKS=(tcp-blocked tcp-inbound mtu-black-hole cut-pair clock-tls)
 PHASE=8 SEED=$((RANDOM * 32768 + RANDOM)) MINUTES='' ROUNDS='' TIMELINES='' OLDER='' WITHOUT_SYNC=0 IN_CONTAINERS=0
 TASKS='' KEYS='' CHOSEN=() WORK='' NEEDS='' DETECT_MS=-1

@@ -11,9 +11,6 @@ older() { dotnet "$OLDER/swim.dll" "$@"; }
 # at NODE COMMAND...: the command for that node and the namespace of this work.
 at() { "${@:2}" --server "${NODE_GRPC[$1]}" --namespace open-work; }
 
-# older_has WORD COMMAND...: whether the older version's help for that command has the word.
-older_has() { [[ "$(older "${@:2}" --help 2>&1)" == *"$1"* ]]; }
-
 # runs: a line for each run whose task has run, with its tick, its ID and its local time, in the order of the ticks.
 runs() { sort -u "$WORK/ticks"; }
 has_runs() { (($(runs | wc -l) >= $1)); }
@@ -85,11 +82,6 @@ begin_open_work() {
 work_on_the_way_up() {
   advance "$1" "$OLDER_FLOW" 2
   more_runs 2
-  if older_has --count-for-overlap schedule trigger; then return; fi
-  [[ "$(at "$1" swim schedule trigger ticks 2>&1)" == *MEMBER_TOO_OLD* ]] ||
-    { say "a trigger that counts was not refused beside older members"; return 1; }
-  [[ "$(at "$1" swim schedule create other "$WORK/tick.yaml" --cron @yearly 2>&1)" == *MEMBER_TOO_OLD* ]] ||
-    { say "a document that names the local time was not refused beside older members"; return 1; }
 }
 
 work_when_upgraded() {

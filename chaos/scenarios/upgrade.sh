@@ -1,8 +1,7 @@
 # shellcheck shell=bash
-# Sourced by chaos/run.sh: a cluster of an older version is upgraded to this one under load, node by node, goes back the same way, and
-# is upgraded again. Going back works until the language level rises, which the scenario does last. If the older version has schedules,
-# one of them, loops and waits stay open all the while (upgrade-open-work.sh). If it has workflow methods, each restart interrupts a wave of
-# checkouts (methods.sh).
+# Sourced by chaos/run.sh: a cluster of the previous release is upgraded to this one under load, node by node, is downgraded the same way,
+# and is upgraded again. A downgrade works until the language level rises, which the scenario does last. A schedule, loops and waits stay
+# open all the while (upgrade-open-work.sh), and each restart interrupts a wave of checkouts (methods.sh).
 
 readonly NEWER="$NODE_PROGRAM"
 
@@ -32,27 +31,22 @@ roll() {
 }
 
 fault_upgrade() {
-  local open_work=true
-  if ! older_has backfill schedule; then
-    say "the older version has no schedules: only the load is checked"
-    open_work=false
-  fi
-  if $open_work; then begin_open_work; fi
+  begin_open_work
   # Each node restarts three times: up, back, and up again.
-  if older_has journal; then start_checkouts methods $((3 * ${#NODES[@]})); fi
+  start_checkouts methods $((3 * ${#NODES[@]}))
   roll "$NEWER" n3 n0
   load_goes_on
-  if $open_work; then work_on_the_way_up n3; fi
+  work_on_the_way_up n3
   roll "$NEWER" n1 n2 n4
-  if $open_work; then work_when_upgraded; fi
+  work_when_upgraded
   roll "$OLDER/swim.dll" n1 n4 n0
   load_goes_on
-  if $open_work; then work_on_the_way_back n1; fi
+  work_on_the_way_back n1
   roll "$OLDER/swim.dll" n2 n3
-  if $open_work; then work_when_back; fi
+  work_when_back
   roll "$NEWER" "${NODES[@]}"
-  if $open_work; then end_open_work; fi
-  if [[ -n $CHECKOUTS ]]; then prove_checkouts; fi
+  end_open_work
+  prove_checkouts
   until_holds "the language level is raised" swim level raise --server "${NODE_GRPC[n0]}" >&2
   load_goes_on
 }

@@ -201,6 +201,9 @@ public abstract class ReplicaView
     /// <summary>The language level that the cluster uses, as far as this node knows.</summary>
     public int ClusterLevel => Store.System.Level.Value;
 
+    /// <summary>The highest level whose cell is in any log record so far, or 0. Pass it to <c>CellLog.RequireLevel</c>.</summary>
+    internal int StoredLevel => Store.System.Level.Read(Store);
+
     /// <inheritdoc cref="LevelRaiser.Remaining"/>
     internal TimeSpan? TimeUntilLevelRises => Placement is null ? null : Replicator.LevelRaiser.Remaining;
 

@@ -12,10 +12,17 @@ public sealed partial class MembershipCore
     private HashSet<NodeId> _savedMembers = [];
 
     /// <summary>
-    /// Records the cluster's language level, which is the version of the workflow features that its data uses. Nodes that don't support
-    /// this level can no longer join.
+    /// Records the cluster's language level. Nodes below it can no longer join, and members below it count as dead. This input may precede
+    /// <see cref="Start"/>.
     /// </summary>
-    public void OnLevelRaised(int level) => _roster.Level = level;
+    public void OnLevelRaised(Now now, int level, Outbox outbox)
+    {
+        if (level <= _roster.Level) return;
+        _roster.Level = level;
+        if (!_isStarted || !BeginInput(now, outbox)) return;
+        _roster.RejectOutdatedMembers(now, outbox);
+        FinishInput(now, outbox);
+    }
 
     /// <summary>
     /// Reports that the last <see cref="PersistKnown"/> failed because the disk was full. The core requests another save a little later.

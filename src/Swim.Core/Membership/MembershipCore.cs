@@ -369,7 +369,7 @@ public sealed partial class MembershipCore
     {
         if (decodeError is not null) return decodeError;
         if (message.From == Self.Id) return RejectReason.FromSelf;
-        if (_roster.IsDowngraded(message.From, _receivedRecords, outbox)) return RejectReason.OtherVersion;
+        if (_roster.IsOutdated(message.From, _receivedRecords, outbox)) return RejectReason.OtherVersion;
         return message.Kind == SwimMessageKind.Ping && message.Target != Self.Id ? RejectReason.WrongTarget : null;
     }
 

@@ -28,6 +28,9 @@ public sealed record MembershipSetup
     /// </summary>
     public IReadOnlyList<string> Seeds { get; init; } = [];
 
+    /// <summary>The language level that other nodes must announce, until <see cref="MembershipCore.OnLevelRaised"/> raises it.</summary>
+    internal int ClusterLevel { get; init; }
+
     /// <summary>True if the host discovers other members. A new node then waits for them even without seeds.</summary>
     internal bool HasDiscovery { get; init; }
 

@@ -416,6 +416,7 @@ internal sealed class Replicator
     {
         Clock.StopWaiting();
         if (Readiness.MarkReady() || _writer.IsSuperseded) _writer.Renew();
+        LevelRaiser.OnReady();
         _listener.OnReady();
         _listener.OnPlannerRoleChanged();
     }

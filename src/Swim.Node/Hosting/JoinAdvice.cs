@@ -10,6 +10,12 @@ internal static class JoinAdvice
 {
     public static string For(NodeOptions options, MembershipLoop membership)
     {
+        if (membership.OutdatedNode is { } outdated)
+        {
+            return $"node {outdated.Name} runs a release with language level {outdated.Level}, and this node needs level "
+                + $"{outdated.ClusterLevel}. Upgrade the cluster before you add this node.";
+        }
+
         if (membership.MustReachPeer)
         {
             return "WaitForPeer is set, and no other member has answered since the restart. Start one, or check the network. "

@@ -38,6 +38,7 @@ internal sealed class LogOpener(NodeOptions nodeOptions, IDisk disk, StateLoop s
                     nodeOptions.DataDirectory, $"{report.DamagedBuckets} buckets of the checkpoint are damaged.");
             if (report.DamagedBuckets > 0 && !hasOtherOwners && state.RebuildIndex(disk) is var recovered and > 0)
                 nodeLog.History.IndexRebuilt(recovered);
+            state.RequireLogLevel = log.RequireLevel;
             state.OnRecovered(report.LastPosition);
             ReadQuarantinedLogs(options);
             state.KeepRateStartsIn(disk);

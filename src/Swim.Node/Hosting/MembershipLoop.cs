@@ -94,6 +94,9 @@ internal sealed class MembershipLoop : IDisposable
     /// <inheritdoc cref="PushPullClient.OtherClusterAddress"/>
     public string? OtherClusterAddress => _pushPull.OtherClusterAddress;
 
+    /// <summary>The latest node that was rejected for its language level, or null.</summary>
+    public MemberOutdated? OutdatedNode { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <summary>The resolver for the seeds' host names.</summary>
     public required SeedResolver Seeds { get; init; }
 
@@ -219,7 +222,11 @@ internal sealed class MembershipLoop : IDisposable
     /// Passes on the cluster's language level, the feature version that members must support. This can be called before
     /// <see cref="Start"/>.
     /// </summary>
-    public void OnLevelRaised(int level) => _loop.Post(_ => _core.OnLevelRaised(level));
+    public void OnLevelRaised(int level) => _loop.Post(now =>
+    {
+        _core.OnLevelRaised(now, level, _outbox);
+        if (_isStarted) ProcessOutputs();
+    });
 
     /// <summary>Returns true if a member has been removed from the cluster, in which case the API no longer lists it.</summary>
     public bool IsRemoved(MemberRecord member) => member.State == MemberState.Left && _removals.ContainsKey(member.Id);
@@ -309,6 +316,7 @@ internal sealed class MembershipLoop : IDisposable
                 if (notice is RoundTripMeasured trip) OnRoundTripMeasured(trip.Id, _roundTrips[trip.Id] = trip.Took);
                 // These occur every second in a healthy cluster, so they go only to the metrics and not to the log.
                 if (notice is ProbeAnswered or RoundTripMeasured or StreamPingAnswered) break;
+                if (notice is MemberOutdated outdated) OutdatedNode = outdated;
                 RefreshAddress(notice);
                 _counters.Add("notice_" + notice.GetType().Name);
                 _log.Notice(notice);

@@ -107,7 +107,7 @@ internal sealed record NodeIdentity(NodeId Id, ulong Epoch, bool WasMember, IRea
         throw new DiskException($"{IdentityFile} {problem}, and no log names the node. Restore it, or start with an empty directory.");
     }
 
-    private static NodeId NewId()
+    public static NodeId NewId()
     {
         Span<byte> bits = stackalloc byte[8];
         do RandomNumberGenerator.Fill(bits);

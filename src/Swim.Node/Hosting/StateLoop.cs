@@ -264,6 +264,9 @@ internal sealed class StateLoop : IDisposable
     /// <summary>Raised when the cluster's language level, the feature version that all members must support, has increased.</summary>
     public event Action<int>? LevelRaised;
 
+    /// <summary>Called with the stored language level before each record is appended. See <see cref="CellLog.RequireLevel"/>.</summary>
+    public Action<int>? RequireLogLevel { get; set; }
+
     /// <summary>The language level that the cluster uses.</summary>
     public int Level { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
@@ -572,6 +575,7 @@ internal sealed class StateLoop : IDisposable
         _peers!.Flush();
         _waitsForDisk = true;
         if (persist.WantsCheckpoint) _disk!.HastenCheckpoint();
+        RequireLogLevel?.Invoke(_replica.StoredLevel);
         _disk!.Append(persist.Record, persist.Buckets);
         _waitsForDisk = false;
     }

@@ -23,13 +23,14 @@ internal sealed partial class LevelLog(ILogger logger)
     public partial void Reached(int level);
 
     /// <summary>
-    /// A member is rejected, because it was <see href="docs/operations/upgrading.md#downgrade">downgraded</see> below the cluster's
-    /// language level. Stop it, and upgrade it again.
+    /// A node is rejected, because its release is below the cluster's
+    /// <see href="docs/operations/upgrading.md#raise-the-language-level">language level</see>. Stop it, and upgrade it. A member counts as
+    /// dead until then.
     /// </summary>
     [LoggerMessage(1203, LogLevel.Error,
-        "Member {Name} ({Member}) is rejected: it was downgraded to language level {Level}, and the cluster uses level {ClusterLevel}. "
-        + "Stop it and upgrade it again, because it runs its jobs alone until then")]
-    public partial void Downgraded(string name, NodeId member, int level, int clusterLevel);
+        "Member {Name} ({Member}) is rejected: its release supports language level {Level}, and the cluster uses level {ClusterLevel}. "
+        + "Stop it and upgrade it, because it runs its jobs alone until then")]
+    public partial void Outdated(string name, NodeId member, int level, int clusterLevel);
 
     /// <summary>
     /// The cluster's <see href="docs/operations/upgrading.md#raise-the-language-level">language level will rise</see> after <c>Hours</c>

@@ -109,7 +109,7 @@ internal sealed partial class NodeLog(ILogger logger)
             case ClusterPauseChanged: History.ClusterResumed(); break;
             case LevelWillRise m: _levels.WillRise(m); break;
             case LevelReached m: _levels.Reached(m.Level); break;
-            case MemberDowngraded m: _levels.Downgraded(m.Name, m.Id, m.Level, m.ClusterLevel); break;
+            case MemberOutdated m: _levels.Outdated(m.Name, m.Id, m.Level, m.ClusterLevel); break;
             case FloorLagging m: FloorLags((long)m.Lag.TotalSeconds); break;
             case ManyWriters m: ManyWriters(m.Writers, m.Bucket); break;
             case MembersCrowded m: MembersCrowded(m.Members, m.Most, m.Dead); break;

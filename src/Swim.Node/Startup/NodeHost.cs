@@ -19,6 +19,7 @@ using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
+using Swim.Core.Workflows;
 using Swim.Node.Api;
 using Swim.Node.Api.Local;
 using Swim.Node.Api.Pages;
@@ -95,6 +96,7 @@ public sealed class NodeHost : IAsyncDisposable
     // 0 while the node runs, and then `Stopped` or `Aborted`.
     private int _stopState;
     private volatile bool _hasSyncFailed;
+    private volatile bool _isOutdated;
     private UdpPort? _udp;
     private ShutdownSequence? _shutdown;
 
@@ -146,10 +148,10 @@ public sealed class NodeHost : IAsyncDisposable
     /// </summary>
     internal bool CountsAsCrash { get; set; }
 
-    /// <summary>True if a restart can't help, because the node was stopped or removed, or can't trust its directory.</summary>
+    /// <summary>True if a restart can't help, because the node was stopped or removed, or can't use its directory.</summary>
     internal bool HasFailedPermanently =>
         Volatile.Read(ref _stopState) == Stopped || Volatile.Read(ref _isRemoved) != 0 || Volatile.Read(ref _isDataLost) != 0
-        || _hasSyncFailed;
+        || _hasSyncFailed || _isOutdated;
 
     /// <summary>True if one of the node's loops was still hanging when the node stopped.</summary>
     internal bool HasAbandonedThread => _state.Loop.IsAbandoned || _membership.Loop.IsAbandoned;
@@ -169,7 +171,7 @@ public sealed class NodeHost : IAsyncDisposable
     /// </returns>
     /// <exception cref="ArgumentException">The options are invalid. The message lists all errors.</exception>
     /// <exception cref="DiskException">The data directory can't be used.</exception>
-    /// <exception cref="IOException">A port is already in use.</exception>
+    /// <exception cref="IOException">A port is already in use, or the cluster runs an incompatible release.</exception>
     public static Task<NodeHost> StartAsync(NodeOptions options, CancellationToken cancellation = default) =>
         new DirectoryWait(options, null, null).RunAsync(() => StartAsync(options, null, cancellation), cancellation);
 
@@ -181,6 +183,7 @@ public sealed class NodeHost : IAsyncDisposable
         var errors = options.Validate().ToList();
         if (errors.Count > 0) throw new ArgumentException(string.Join('\n', errors), nameof(options));
         options = DataDirectoryCheck.Apply(options);
+        await ReleaseCheck.RunAsync(options, cancellation).ConfigureAwait(false);
         options = await Enrollment.CompleteAsync(options, isInApplication: loggers is not null, cancellation).ConfigureAwait(false);
         var host = new NodeHost(options, loggers);
         try
@@ -330,6 +333,7 @@ public sealed class NodeHost : IAsyncDisposable
             OnCheckpointDue = _state.OnCheckpointDue,
             OnPieceWritten = OnPieceWritten,
         });
+        ReleaseCheck.ThrowIfTooNew(replica.StoredLevel);
         var udp = _udp = new UdpPort(IPAddress.Parse(_options.Bind), _options.NoPorts ? null : _options.UdpPort, _counters, _metrics.Peers);
         UdpPort = udp.Port;
         MapServices(expectsCalls);
@@ -370,6 +374,15 @@ public sealed class NodeHost : IAsyncDisposable
         _completion.TrySetException(new RemovedFromClusterException(epoch));
     }
 
+    // A node that joined during a partition can learn that the other side has risen to a level that it doesn't support.
+    private void OnLevelRaised(int level)
+    {
+        _membership.OnLevelRaised(level);
+        if (level <= LanguageLevel.Spoken) return;
+        _isOutdated = true;
+        OnFatal(ReleaseCheck.TooNew(level));
+    }
+
     private void OnPeerRejected(string peer, RpcException rejection, ulong epoch)
     {
         if (_options.Tls == TlsMode.On && ApiErrors.CodeOf(rejection) == Denial.Removed.Code) OnDeclaredLeft(epoch);
@@ -394,6 +407,7 @@ public sealed class NodeHost : IAsyncDisposable
             Epoch = identity.Epoch,
             Meta = meta,
             ClusterId = clusterId,
+            ClusterLevel = LanguageLevel.Minimum,
             Seeds = [.. _options.Seeds.Select(static seed => seed.ToString())],
             HasDiscovery = _options.Discovery is not null,
             // Without seeds, discovery decides whether a new node may start a cluster on its own.
@@ -433,7 +447,7 @@ public sealed class NodeHost : IAsyncDisposable
         _membership.DeclaredLeft += OnDeclaredLeft;
         _membership.Dropped += new DroppedMemberRemover(_state, _log, _stopping.Token).OnDropped;
         _state.Removed += _membership.OnRemovals;
-        _state.LevelRaised += _membership.OnLevelRaised;
+        _state.LevelRaised += OnLevelRaised;
         _state.MemberNoticeRaised += notice => _membership.Feed.Publish([notice], HostClock.Now.WallMs);
         _state.QuarantinedDataReplicated += () => QuarantinedLog.Delete(_disk);
         _watchdog = new Watchdog(_state, _membership, incidents, _log.Limits, _options.StallTimes, OnFatal) { Disk = _disk.Pending };

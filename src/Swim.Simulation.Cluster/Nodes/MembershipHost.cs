@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
+using Swim.Core.Workflows;
 using Swim.Simulation.Network;
 using Swim.Simulation.Time;
 
@@ -83,7 +84,10 @@ internal sealed class MembershipHost
             _core.OnRemovals(now, removals.Select(static removal => KeyValuePair.Create(removal.Node, removal.Epoch)), outbox));
 
     /// <summary>Passes the cluster's language level from the state core to the membership core.</summary>
-    public void OnLevelRaised(int level) => _core.OnLevelRaised(level);
+    public void OnLevelRaised(int level)
+    {
+        if (level > LanguageLevel.Minimum) RunCore((now, outbox) => _core.OnLevelRaised(now, level, outbox));
+    }
 
     /// <summary>Announces that this node is leaving, so that it no longer owns any bucket.</summary>
     public void AnnounceLeaving() =>
@@ -277,6 +281,7 @@ internal sealed class MembershipHost
             Epoch = Epoch,
             Meta = _setup.Meta with { StateSince = _stateSince },
             ClusterId = _setup.ClusterId,
+            ClusterLevel = LanguageLevel.Minimum,
             Seeds = _setup.Seeds,
             InitialMembers = _setup.InitialMembers,
             WasMember = wasMember,

@@ -79,8 +79,9 @@ internal sealed class SimLogWriter
     }
 
     /// <summary>Queues a record for the next sync.</summary>
-    public void Append(Persist record)
+    public void Append(Persist record, int storedLevel)
     {
+        _log.RequireLevel(storedLevel);
         _world.Timeline.Trace.Add(_world.Timeline.Ticks, _setup.Index, EventKind.Append, record.Record.Span);
         _world.Observers.OnAppended(_setup.Index, record.Record);
         _pendingRecords.Enqueue(record);
@@ -114,7 +115,7 @@ internal sealed class SimLogWriter
         disk.Crash(_prng);
     }
 
-    private CellLogOptions OptionsOf(NodeSetup setup) => _world.LogSizes with { Owner = setup.Id };
+    private CellLogOptions OptionsOf(NodeSetup setup) => _world.LogSizes with { Owner = setup.Id, Level = setup.Meta.Level };
 
     private void BeginSync()
     {

@@ -155,10 +155,16 @@ public sealed class SimNode : IReceiver
         if (_setup.LevelRaising is { } raising) _setup = _setup with { LevelRaising = raising with { IsFirstStartAtLevel = false } };
         LastReplica = _process.State.Replica;
         _process.Membership.OnDeclaredLeft = RestartAfterRemoval;
+        var supported = Level;
+        _process.State.OnLevelRaised += level =>
+        {
+            if (level > supported) StopAsOutdated();
+        };
         _process.Start();
     }
 
-    // Returns null if the disk is too full to start. The start is then retried after a second, as a supervisor would.
+    // Returns null if the log has a higher language level than the node supports, or if the disk is too full to start. In the second case,
+    // the start is retried after a second, as a supervisor would.
     private SimProcess? TryCreateProcess()
     {
         try
@@ -171,7 +177,16 @@ public sealed class SimNode : IReceiver
             _world!.Timeline.After(TimeSpan.FromSeconds(1), new SimEvent(EventKind.Start, Index, null, default, Start));
             return null;
         }
+        catch (LogFormatException)
+        {
+            _disk.Kill();
+            return null;
+        }
     }
+
+    // Like a real node, the process exits when it learns that its cluster uses a level that it doesn't support.
+    private void StopAsOutdated() => _world!.Timeline.After(
+        TimeSpan.Zero, new SimEvent(EventKind.Start, Index, _process!.Life, default, () => Crash(losesPower: false)));
 
     // Like a real node that learns of its removal, the process exits, and restarts with its data quarantined.
     private void RestartAfterRemoval(ulong epoch)

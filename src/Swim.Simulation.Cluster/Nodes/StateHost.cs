@@ -307,7 +307,7 @@ internal sealed class StateHost
             case Persist persist:
                 CountWrites();
                 Processor?.Spend(messages: 0, persist.LocalCellCount);
-                _log.Append(persist);
+                _log.Append(persist, Replica.StoredLevel);
                 break;
             case HistoryJob job:
                 _history.Start(job);

@@ -18,20 +18,20 @@ public sealed class LanguageLevelTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void What_a_member_does_not_understand_is_refused_and_names_it_also_while_it_is_down(bool isDown)
+    public void A_raise_is_rejected_with_the_name_of_an_older_member_even_while_it_is_down(bool isDown)
     {
-        var cluster = new KernelCluster(4, levels: static node => node == 3 ? 0 : LanguageLevel.Trial);
+        var cluster = new KernelCluster(4, levels: static node => node == 3 ? LanguageLevel.Spoken : LanguageLevel.Trial);
         if (isDown) cluster.Kill(3);
-        var refused = Assert.IsType<Refused>(cluster.Ask(1, Submission));
+        var refused = Assert.IsType<Refused>(cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.Trial)));
         Assert.Equal((RefusalReason.FailedPrecondition, "MEMBER_TOO_OLD"), (refused.Reason, refused.Code));
         Assert.Contains("n3", refused.Message, StringComparison.Ordinal);
-        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(0, replica.ClusterLevel));
+        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(LanguageLevel.Minimum, replica.ClusterLevel));
     }
 
     [Fact]
-    public void What_every_member_understands_runs_and_raises_the_level_of_the_cluster_for_good()
+    public void A_raised_level_is_stored_and_its_features_run()
     {
-        var cluster = new KernelCluster(4, levels: static _ => LanguageLevel.Trial);
+        var cluster = StartRaised(4);
         Assert.IsType<Submitted>(cluster.Ask(1, Submission));
         Assert.Equal("7", OutputOf(cluster, 2));
         Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(LanguageLevel.Trial, replica.ClusterLevel));
@@ -43,7 +43,7 @@ public sealed class LanguageLevelTests
     {
         var cluster = new KernelCluster(3, levels: static _ => LanguageLevel.Trial);
         Assert.IsType<Submitted>(cluster.Ask(1, KernelCluster.Submission(Document.Replace("trial", "echo", StringComparison.Ordinal))));
-        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(0, replica.ClusterLevel));
+        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(LanguageLevel.Minimum, replica.ClusterLevel));
     }
 
     [Fact]
@@ -55,33 +55,9 @@ public sealed class LanguageLevelTests
     }
 
     [Fact]
-    public void A_workflow_is_planned_by_the_first_owner_that_can_read_it_and_any_node_answers()
-    {
-        // Every member owns everything: the last one, from beyond a split, is the first owner of some workflows and reads none.
-        var cluster = new KernelCluster(4, absent: 1, replicas: 4, levels: static node => node == 4 ? 0 : LanguageLevel.Trial);
-        const string Slow =
-            """
-            {"tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":3000,"value":7}},
-             {"id":"b","tool":"builtin:trial","arguments":{"value":"$OUTPUT[a]"}}]}
-            """;
-        var submissions = Enumerable.Range(0, 12)
-            .Select(static number => KernelCluster.Submission(Slow, $"k{number}", level: LanguageLevel.Trial)).ToList();
-        Assert.All(submissions, submission => Assert.IsType<Submitted>(cluster.Ask(1, submission)));
-        cluster.Join(4);
-        cluster.RunFor(10_000);
-        var placement = cluster.Replicas[new NodeId(1)].Placement!;
-        Assert.Contains(submissions, submission => placement.PlannerOf(Buckets.BucketOf(submission.Id.Place), 0) == new NodeId(4));
-        foreach (var submission in submissions)
-        {
-            for (var node = 1; node <= 4; node++) Assert.Equal("7", OutputOf(cluster, node, submission.Id, "b"));
-            Assert.True(cluster.Replicas[new NodeId(4)].Find(submission.Id)!.IsAboveThisNode);
-        }
-    }
-
-    [Fact]
     public void A_plan_is_stored_beside_the_document_only_where_it_differs()
     {
-        var cluster = new KernelCluster(3, levels: static _ => LanguageLevel.Trial);
+        var cluster = StartRaised(3);
         var written = Encoding.UTF8.GetBytes($$"""{"$level":{{LanguageLevel.Trial}},"tasks":[{"id":"a","sugar":7}]}""");
         var id = WorkflowId.FromKey("default", "k", written, []);
         var other = WorkflowId.FromKey("default", "other", Submission.Definition.Span, []);
@@ -136,6 +112,14 @@ public sealed class LanguageLevelTests
     {
         var errors = WorkflowReader.Read(JsonDocumentReader.Read(Encoding.UTF8.GetBytes(json)).Root!).Errors;
         Assert.Contains(message, Assert.Single(errors).Message, StringComparison.Ordinal);
+    }
+
+    private static KernelCluster StartRaised(int nodes)
+    {
+        var cluster = new KernelCluster(nodes, levels: static _ => LanguageLevel.Trial);
+        Assert.IsType<LevelAccepted>(cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.Trial)));
+        cluster.RunFor(1_000);
+        return cluster;
     }
 
     private static Blob PlanOf(WorkflowCells cells) => CellPayloads.Plan(cells.Find(CellKind.Plan, default)!);

@@ -9,7 +9,9 @@ namespace Swim.Core.Tests.Kernel;
 /// <summary>The automatic raise of the language level, with a countdown of 100 seconds instead of a week.</summary>
 public sealed class LevelRaiserTests
 {
-    private const int Newest = LanguageLevel.Spoken, Older = Newest - 1;
+    private const int Newest = LanguageLevel.Trial, Older = LanguageLevel.Spoken;
+
+    private const string Job = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":7}}]}""";
 
     private readonly HashSet<int> _older = [], _holding = [];
 
@@ -35,13 +37,54 @@ public sealed class LevelRaiserTests
         Assert.DoesNotContain(cluster.Notices, static notice => notice is LevelWillRise or LevelReached);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_new_cluster_stays_new_however_often_it_restarts(int nodes)
+    {
+        // A node that stops before it has saved its members doesn't know which release has used its directory.
+        _settings = _settings with { IsFirstStartAtLevel = true };
+        var cluster = Start(nodes);
+        Assert.IsType<Submitted>(cluster.Ask(1, KernelCluster.Submission(Job, ack: AckLevel.All)));
+        for (var restarts = 0; restarts < 3; restarts++)
+        {
+            for (var node = 1; node <= nodes; node++) cluster.Kill(node);
+            for (var node = 1; node <= nodes; node++) cluster.Reboot(node);
+            cluster.RunFor(5_000);
+            AssertLevel(Older, cluster);
+        }
+
+        cluster.RunFor(20_000);
+        AssertLevel(Newest, cluster);
+    }
+
+    [Fact]
+    public void A_new_node_that_has_served_alone_does_not_raise_the_level_of_the_cluster_that_it_meets()
+    {
+        var cluster = StartUpgraded(absent: 1);
+        cluster.Cut(4);
+        cluster.Join(4);
+        cluster.RunFor(10_000);
+        cluster.Heal();
+        AssertRisesIn(cluster, seconds: 90);
+    }
+
+    [Fact]
+    public void Every_cluster_stores_the_minimum_level_for_nodes_of_the_previous_release()
+    {
+        _older.UnionWith([1, 2, 3]);
+        var cluster = Start(3);
+        cluster.RunFor(3_000);
+        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(LanguageLevel.Minimum, replica.StoredLevel));
+    }
+
     [Fact]
     public void A_new_node_does_not_raise_the_level_before_it_has_heard_from_every_member()
     {
         var cluster = Start(3);
         cluster.Kill(3);
         cluster.RunFor(60_000);
-        AssertLevel(0, cluster);
+        AssertLevel(Older, cluster);
     }
 
     [Theory]
@@ -54,7 +97,7 @@ public sealed class LevelRaiserTests
         cluster.RunFor(3_000);
         if (isDown) cluster.Kill(3);
         cluster.RunFor(150_000);
-        AssertLevel(0, cluster);
+        AssertLevel(Older, cluster);
         Assert.Empty(cluster.Notices.OfType<LevelWillRise>());
     }
 
@@ -98,7 +141,6 @@ public sealed class LevelRaiserTests
     {
         _older.Add(1);
         var cluster = Start(1);
-        Assert.IsType<LevelAccepted>(cluster.Ask(1, new RaiseLevelCommand(1)));
         _older.Clear();
         _settings = _settings with { IsFirstStartAtLevel = true };
         Restart(cluster, 1);
@@ -110,7 +152,7 @@ public sealed class LevelRaiserTests
         cluster.RunFor(1_000_000);
         cluster.Reboot(1);
 
-        AssertRisesIn(cluster, seconds, from: 1);
+        AssertRisesIn(cluster, seconds);
     }
 
     [Fact]
@@ -132,7 +174,7 @@ public sealed class LevelRaiserTests
         Restart(cluster, 2);
         cluster.Kill(2);
         cluster.RunFor(120_000);
-        AssertLevel(0, cluster);
+        AssertLevel(Older, cluster);
 
         _holding.Clear();
         cluster.Reboot(2);
@@ -145,7 +187,7 @@ public sealed class LevelRaiserTests
         _holding.Add(2);
         var cluster = Start(3);
         cluster.RunFor(150_000);
-        AssertLevel(0, cluster);
+        AssertLevel(Older, cluster);
 
         Assert.IsType<LevelAccepted>(cluster.Ask(1, new RaiseLevelCommand(Newest)));
         cluster.RunFor(1_000);
@@ -157,10 +199,10 @@ public sealed class LevelRaiserTests
             replica => Assert.Equal(level, replica.ClusterLevel));
 
     // The tolerance covers one step of the countdown, which a change of the planner can lose.
-    private static void AssertRisesIn(KernelCluster cluster, int seconds, int from = 0)
+    private static void AssertRisesIn(KernelCluster cluster, int seconds)
     {
         cluster.RunFor((seconds - 6) * 1_000);
-        AssertLevel(from, cluster);
+        AssertLevel(Older, cluster);
         Assert.InRange(cluster.Replicas[new NodeId(1)].TimeUntilLevelRises!.Value.TotalSeconds, 1, 20);
         cluster.RunFor(20_000);
         AssertLevel(Newest, cluster);
@@ -185,7 +227,7 @@ public sealed class LevelRaiserTests
 
     private KernelCluster Start(int nodes, int absent = 0) => new(
         nodes, absent: absent, levels: LevelOf, meta: (node, meta) => meta with { HoldsLevel = _holding.Contains(node) },
-        adjust: (node, usual) => usual with { Level = LevelOf(node), LevelRaising = _older.Contains(node) ? null : _settings });
+        adjust: (node, usual) => usual with { Level = LevelOf(node), LevelRaising = _settings });
 
     private int LevelOf(int node) => _older.Contains(node) ? Older : Newest;
 }

@@ -1,5 +1,4 @@
 using Swim.Core.Cells;
-using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Workflows;
 using Swim.Simulation.Tests.History;
@@ -10,12 +9,15 @@ namespace Swim.Simulation.Tests.Backups;
 public sealed class RestoredLevelTests
 {
     [Fact]
-    public void A_restore_keeps_the_language_level_and_drops_the_countdown()
+    public void A_restore_stores_the_language_level_and_drops_the_countdown()
     {
         var cluster = new SealingCluster();
-        Assert.IsType<LevelAccepted>(cluster.Ask(new RaiseLevelCommand(LanguageLevel.OfMethods)));
         var settings = cluster.Simulator.World.Settings;
-        cluster.Simulator.World.Settings = usual => settings(usual) with { LevelRaising = new() { Step = TimeSpan.FromSeconds(1) } };
+        cluster.Simulator.World.Settings = usual => settings(usual) with
+        {
+            Level = LanguageLevel.Trial,
+            LevelRaising = new() { IsFirstStartAtLevel = true },
+        };
         cluster.Nodes[0].Crash(losesPower: false);
         cluster.Nodes[0].Start();
         Assert.True(cluster.RunUntil(() => HasCountdown(cluster[0])));
@@ -23,7 +25,7 @@ public sealed class RestoredLevelTests
 
         var restored = cluster.Restore(cluster.BackUp()).Simulator.Nodes[0].Replica!;
 
-        Assert.Equal((LanguageLevel.OfMethods, false), (restored.ClusterLevel, HasCountdown(restored)));
+        Assert.Equal((LanguageLevel.Minimum, false), (restored.StoredLevel, HasCountdown(restored)));
     }
 
     private static bool HasCountdown(ReplicaCore replica) =>

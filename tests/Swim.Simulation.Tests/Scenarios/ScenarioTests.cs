@@ -99,14 +99,10 @@ public sealed class ScenarioTests
     [Trait("Speed", "Long")]
     public void Nodes_of_two_language_levels_run_what_each_understands_and_lose_nothing(string scenario, ulong seed)
     {
-        var (held, level) = (0, 0);
+        var level = 0;
         Holds(scenario, 6, seed, cluster => cluster.Watchers.Add(new Watching(looked =>
-        {
-            level = Math.Max(level, looked.UpNodes.Select(static node => node.Replica!.ClusterLevel).DefaultIfEmpty().Max());
-            var workflows = looked.UpNodes.SelectMany(static node => node.Replica!.Held).SelectMany(static bucket => bucket.Workflows);
-            held = Math.Max(held, workflows.Count(static workflow => workflow.IsAboveThisNode));
-        })));
-        Assert.Equal((LanguageLevel.Trial, scenario == "upgrade-split"), (level, held > 0));
+            level = looked.UpNodes.Select(static node => node.Replica!.ClusterLevel).DefaultIfEmpty().Min())));
+        Assert.Equal(LanguageLevel.Trial, level);
     }
 
     [Theory]

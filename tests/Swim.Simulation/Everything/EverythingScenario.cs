@@ -1,8 +1,11 @@
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Entities;
+using Swim.Simulation.Faults;
 using Swim.Simulation.Messages;
 using Swim.Simulation.Methods;
+using Swim.Simulation.Nodes;
 using Swim.Simulation.Outside;
 using Swim.Simulation.Pods;
 using Swim.Simulation.Sagas;
@@ -26,6 +29,7 @@ internal static class EverythingScenario
     public static ScenarioPlan Plan(Prng prng, int nodes, IEnumerable<Feature> without)
     {
         var recipe = new Recipe(prng.NextUInt64(), nodes, without);
+        var faults = new RecipeFaults(recipe).Draw();
         return new ScenarioPlan
         {
             Features = recipe.Features,
@@ -37,7 +41,7 @@ internal static class EverythingScenario
             Sealing = recipe.Sealing,
             MemoryBytes = recipe.MemoryBytes,
             LateFrames = recipe.Has(Feature.LateFrames),
-            Faults = new RecipeFaults(recipe).Draw(),
+            Faults = faults,
             Work = new WorkloadPlan(10 + prng.Next(16), WorkFrom, recipe.HealAt - (4 * Second), TasksMax: 5)
             {
                 Buckets = prng.Chance(500) ? 1 + prng.Next(4) : 0,
@@ -46,12 +50,20 @@ internal static class EverythingScenario
                 RepeatsPerMille = 300,
                 Rewrite = new Documents(recipe).Draw,
             },
+            Clients = work =>
+            {
+                // This release can't restore a backup of the next level, and a machine that isn't upgraded could never join.
+                if (faults.CountOf<UpgradeFault>() > 0 && !recipe.Has(Feature.Backup))
+                    LevelOperator.Start(work.Cluster, WorkFrom, () => work.Cluster.Nodes.All(IsUpgraded));
+            },
             HealAt = recipe.HealAt,
             LookEvery = Second,
             Within = (recipe.Has(Feature.Killer) ? 900 : 240) * Second,
             Checkers = work => [.. StartClients(recipe, work!), .. InsideCheckers.Of(recipe, work!)],
         };
     }
+
+    private static bool IsUpgraded(SimNode node) => node.Level == LanguageLevel.Trial;
 
     private static List<IChecker> StartClients(Recipe recipe, Workload work)
     {

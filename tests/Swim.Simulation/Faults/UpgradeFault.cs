@@ -1,10 +1,18 @@
+using Swim.Core.Workflows;
+
 namespace Swim.Simulation.Faults;
 
-/// <summary>A node, which is down, gets a program that understands that level of the workflow language.</summary>
+/// <summary>
+/// From its next start, a node runs a release with that language level. With the next release, it leaves raising the level to an operator.
+/// </summary>
 public sealed record UpgradeFault(int Node, int Level) : Fault
 {
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].Upgrade(Level);
+    internal override void Inject(Simulator cluster)
+    {
+        if (Level > LanguageLevel.Spoken) new ReleaseFault(Node, OptsOut: true).Inject(cluster);
+        else cluster.Nodes[Node].Upgrade(Level);
+    }
 }

@@ -7,8 +7,8 @@ using Swim.Simulation.Workloads;
 namespace Swim.Simulation.Scenarios;
 
 /// <summary>
-/// A cluster goes to the next level of the workflow language. Some workflows need that level: clients ask for them again until the cluster
-/// takes them.
+/// A cluster goes to the next level of the workflow language. Some workflows need that level, and their clients retry until an operator has
+/// raised it.
 /// </summary>
 internal static class UpgradeScenario
 {
@@ -18,7 +18,7 @@ internal static class UpgradeScenario
     public static Scenario Rolling { get; } = new(
         "upgrade", "nodes are upgraded one by one under load, and some workflows need what only upgraded nodes understand", PlanRolling);
 
-    /// <summary>With a node of the level before, which joins beyond a split while the other side uses the next one.</summary>
+    /// <summary>An older node joins beyond a split, while the other side rises to the next level. It is out until it is upgraded.</summary>
     public static Scenario Split { get; } = new(
         "upgrade-split", "an older node joins on one side of a split while the other side uses what it does not understand", PlanSplit);
 
@@ -27,7 +27,7 @@ internal static class UpgradeScenario
         var faults = new FaultPlan();
         var order = prng.Order(nodes);
         for (var i = 0; i < nodes; i++) Upgrade(faults, order[i], At(6 + (12.0 * i / nodes)), prng.Between(At(0.1), At(1.5)));
-        return PlanOf(faults, new WorkloadPlan(50, At(4), At(26)), At(27));
+        return PlanOf(faults, new WorkloadPlan(50, At(4), At(26)), raiseFrom: At(4), healAt: At(27));
     }
 
     private static ScenarioPlan PlanSplit(Prng prng, int nodes)
@@ -39,17 +39,18 @@ internal static class UpgradeScenario
         var size = newcomer / 2;
         faults.Split(At(8), At(10), order[..size], [.. order[size..], newcomer]);
         Upgrade(faults, newcomer, At(28), At(1));
-        return PlanOf(faults, new WorkloadPlan(50, At(11), At(26)), At(32));
+        return PlanOf(faults, new WorkloadPlan(50, At(11), At(26)), raiseFrom: At(10), healAt: At(32));
     }
 
     private static void Upgrade(FaultPlan faults, int node, TimeSpan at, TimeSpan takes) => faults.Add(
         (at, new CrashFault(node, LosesPower: false)), (at, new UpgradeFault(node, LanguageLevel.Trial)),
         (at + takes, new RestartFault(node)));
 
-    private static ScenarioPlan PlanOf(FaultPlan faults, WorkloadPlan work, TimeSpan healAt) => new()
+    private static ScenarioPlan PlanOf(FaultPlan faults, WorkloadPlan work, TimeSpan raiseFrom, TimeSpan healAt) => new()
     {
         Faults = faults,
         Work = work with { NextLevelPerMille = NextLevelPerMille },
+        Clients = started => LevelOperator.Start(started.Cluster, raiseFrom, static () => true),
         HealAt = healAt,
         Checkers = Promises.OfLevels,
     };

@@ -55,7 +55,7 @@ internal sealed class PushPullExchange(Roster roster, MembershipSetup setup, Swi
             return;
         }
 
-        if (FindOutdatedJoiner(head.From, outbox) is { } outdatedVersions)
+        if (FindOutdatedCaller(head.From, outbox) is { } outdatedVersions)
         {
             roster.Reject(RejectReason.OtherVersion, outbox);
 
@@ -82,15 +82,9 @@ internal sealed class PushPullExchange(Roster roster, MembershipSetup setup, Swi
         if (!HasJoined && roster.Live.Contains(caller)) Start(roster.Table.Find(caller)!, now, outbox);
     }
 
-    // Returns the caller's protocol versions if it is new or was downgraded, and its language level (the workflow features that its release
-    // supports) is too low to read the cluster's data. The first record of a message is always the sender's own. A node that has already
-    // joined on the other side of a partition is reported by other members, and stays a member.
-    private PacketVersions? FindOutdatedJoiner(NodeId caller, Outbox outbox)
-    {
-        var isMember = roster.Table.Find(caller) is { State: not MemberState.Left };
-        if (roster.Level == 0 || (isMember && !roster.IsDowngraded(caller, _records, outbox))) return null;
-        return RecordCodec.TryDecodeMeta(_records[0].Meta, out var meta) && meta.Level < roster.Level ? meta.Versions : null;
-    }
+    // Returns the caller's protocol versions if it is below the cluster's language level. The first record is always the sender's own.
+    private PacketVersions? FindOutdatedCaller(NodeId caller, Outbox outbox) =>
+        roster.IsOutdated(caller, _records, outbox) && RecordCodec.TryDecodeMeta(_records[0].Meta, out var meta) ? meta.Versions : null;
 
     /// <summary>
     /// Handles a response from <paramref name="address"/>. Returns the fingerprint of the responder's table, or null unless it is a valid
@@ -104,7 +98,7 @@ internal sealed class PushPullExchange(Roster roster, MembershipSetup setup, Swi
         else if (_codec.Decode(body, out var head, _records) is { } reason) roster.Reject(reason, outbox);
         else if (!TableGroups.IsValidBitmapLength(head.Groups.Length)) roster.Reject(RejectReason.Malformed, outbox);
         else if (head.From == roster.Local.Record.Id) OnMessageFromOwnId(head, now, outbox);
-        else if (roster.IsDowngraded(head.From, _records, outbox)) roster.Reject(RejectReason.OtherVersion, outbox);
+        else if (roster.IsOutdated(head.From, _records, outbox)) roster.Reject(RejectReason.OtherVersion, outbox);
         else
         {
             MergeRecords(now, outbox);

@@ -26,8 +26,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     private readonly SortedDictionary<NodeId, ulong> _removedEpochByMember = [];
     private readonly IdentityConflictMonitor _conflicts = new(options);
     private readonly DepartedMemberList _departed = new();
+    private readonly LevelGuard _levelGuard = new(setup.ClusterLevel);
     private IsolationDetector? _isolation;
-    private DowngradeGuard? _downgrades;
     private bool _hasReceivedRemovals;
 
     /// <summary>All known members, including this node.</summary>
@@ -104,19 +104,28 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         Table.RestoreStoppedEpochs(setup.StoppedEpochs);
         foreach (var record in setup.Known)
         {
-            Learn(ViewOf(record), RecordSource.PushPullWhileJoining, now, outbox);
+            // An outdated member may have been upgraded since the list was saved, so it isn't reported.
+            var restored = record.Id != setup.Id && _levelGuard.Rejects(record) ? record with { State = MemberState.Dead } : record;
+            Learn(ViewOf(restored), RecordSource.PushPullWhileJoining, now, outbox);
             Table.RecordGracefulShutdown(record);
         }
     }
 
-    /// <summary>
-    /// The cluster's language level, which is the version of the workflow features that its data uses. A node below this level can't join.
-    /// </summary>
-    public int Level { get; set; }
+    /// <summary>The cluster's language level. See <see cref="LevelGuard"/>.</summary>
+    public int Level { get => _levelGuard.Level; set => _levelGuard.Level = value; }
 
-    /// <summary>Returns true if a message with these records comes from a member that was downgraded below <see cref="Level"/>.</summary>
-    public bool IsDowngraded(NodeId sender, List<RecordView> records, Outbox outbox) =>
-        (_downgrades ??= new DowngradeGuard(Table)).Rejects(sender, records, Level, outbox);
+    /// <summary>Marks the members below <see cref="Level"/> as dead.</summary>
+    public void RejectOutdatedMembers(Now now, Outbox outbox)
+    {
+        foreach (var member in Table.Snapshot().Members.Values)
+        {
+            if (member.Id != setup.Id && _levelGuard.Rejects(member)) AcceptAsDead(member, now, outbox);
+        }
+    }
+
+    /// <summary>Returns true if a message with these records comes from a node below <see cref="Level"/>.</summary>
+    public bool IsOutdated(NodeId sender, List<RecordView> records, Outbox outbox) =>
+        _levelGuard.RejectsSender(sender, Table.Find(sender), records, outbox);
 
     /// <summary>
     /// Merges a received record if it is new and passes the filters. Returns how it compared with the previously known record.
@@ -133,13 +142,13 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         if (relation is RecordRelation.Same or RecordRelation.Older) return relation;
         if (FindRejectReason(known, view, now) is { } reason) Reject(reason, outbox);
         else if (!TryGetMeta(view, known, out var meta)) Reject(RejectReason.BadMeta, outbox);
-        // Only a node's own attempt to join is rejected for its level. If it has already joined on the other side of a partition, other
-        // members report it.
-        else if (source == RecordSource.Subject && meta.Level < Level && view.Standing.State != MemberState.Left
-            && known is null or { State: MemberState.Left })
-            Reject(RejectReason.OtherVersion, outbox);
-        else Accept(
-            ApplyRemoval(DowngradeUnreliableDeath(known, RecordOf(view, meta), source, now)), source, now, outbox, view.Reporters.Span);
+        else
+        {
+            var record = ApplyRemoval(DowngradeUnreliableDeath(known, RecordOf(view, meta), source, now));
+            if (_levelGuard.Rejects(record)) AcceptAsDead(record, now, outbox);
+            else Accept(record, source, now, outbox, view.Reporters.Span);
+        }
+
         return relation;
     }
 
@@ -346,10 +355,20 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         source == RecordSource.Gossip && known.Epoch == reported.Epoch && !reported.Meta.IsDraining
             && LastHeard.WasHeardSince(reported.Id, now.Ticks - options.ProtocolPeriod.Ticks);
 
+    // An outdated member can refute its death through members that don't know the level. Answering each refutation with a new death would
+    // never end, so only the first record of an epoch is merged.
+    private void AcceptAsDead(MemberRecord outdated, Now now, Outbox outbox)
+    {
+        _levelGuard.Report(outdated.Id, outdated.Epoch, outdated.Meta, outbox);
+        if (Table.Find(outdated.Id) is { IsLive: false } known && known.Epoch == outdated.Epoch) return;
+        Accept(outdated with { State = MemberState.Dead }, RecordSource.Gossip, now, outbox);
+    }
+
     // Merges another member's record, and updates everything that depends on the table.
     private void Accept(MemberRecord record, RecordSource source, Now now, Outbox outbox, ReadOnlySpan<NodeId> reporters = default)
     {
         if (Assertions.Enabled) Assertions.Check(record.Id != Local.Record.Id, "only this node itself changes its own record");
+        if (Assertions.Enabled) Assertions.Check(!_levelGuard.Rejects(record), "no member below the cluster's level is up");
         var known = Table.Find(record.Id);
         if (known is not null && known.Standing == record.Standing && !known.Meta.HasAddressOf(record.Meta))
             _conflicts.Report(record.Id, known.Meta, record.Meta, now, outbox);

@@ -43,7 +43,18 @@ internal sealed class PushPullCodec(ulong clusterId, int membersMax, PacketVersi
     private readonly PacketVersions _versions = versions ?? PacketVersions.Spoken;
 
     public byte[] Encode(
-        in PushPullHead head, MemberRecord own, IReadOnlyCollection<MemberRecord> others, byte version = PacketVersions.First)
+        in PushPullHead head, MemberRecord own, IReadOnlyCollection<MemberRecord> others, byte version = PacketVersions.First) =>
+        Encode(head, own.Bytes, others, version);
+
+    /// <summary>Encodes a request from which the receiver learns nothing. See <see cref="LevelProbe"/>.</summary>
+    public byte[] EncodeAnonymous(NodeId from)
+    {
+        var own = new MemberRecord(from, 1, 0, MemberState.Alive, new MemberMeta("", "", 0, 0, 0, "", 0));
+        var head = new PushPullHead(from, Instance: 1, Round: 2, Fingerprint: 0);
+        return Encode(head, RecordCodec.EncodeShort(own, []), [], _versions.Oldest);
+    }
+
+    private byte[] Encode(in PushPullHead head, byte[] own, IReadOnlyCollection<MemberRecord> others, byte version)
     {
         var buffer = new ArrayBufferWriter<byte>(256);
         PacketHeader.Write(buffer.GetSpan(PacketHeader.Length), version, clusterId);
@@ -55,7 +66,7 @@ internal sealed class PushPullCodec(ulong clusterId, int membersMax, PacketVersi
         writer.Write(head.Round);
         writer.Write(head.Fingerprint);
         writer.WriteArrayHeader(1 + others.Count);
-        writer.WriteRaw(own.Bytes);
+        writer.WriteRaw(own);
         foreach (var record in others) writer.WriteRaw(record.Bytes);
         writer.Write(head.Groups.Span);
         writer.Flush();

@@ -14,9 +14,10 @@ namespace Swim.Core.Replication;
 /// <list type="number">
 /// <item>Nothing is raised or counted while any member, up or down, has a lower level or holds the level back.</item>
 /// <item>A node sets the countdown to zero if it sees a member with a lower level, or starts with the data of an older release. It also
-/// creates the cell if a member holds the level back. So only a new cluster has no such cell.</item>
-/// <item>A node that started without data raises the level after its founding delay, if it has repaired with every member and has still
-/// found no countdown.</item>
+/// creates the cell if a member holds the level back.</item>
+/// <item>A node without data writes <see cref="NewClusterCell"/> before it serves. That cell counts only while there is neither a countdown
+/// nor the cell of any level, so it has no effect on an existing cluster that the node meets later.</item>
+/// <item>A node of a new cluster raises the level after its founding delay, if it has repaired with every member.</item>
 /// <item>Otherwise the planner of the system bucket adds its running time to the countdown, and raises the level when that is complete.
 /// The wall clock isn't used, because one wrong clock could then raise the level. The sides of a partition overwrite each other's count,
 /// so no time counts twice.</item>
@@ -43,10 +44,9 @@ internal sealed class LevelRaiser(
         get
         {
             if (turn.Settings.LevelRaising is not { } settings || IsReached) return null;
-            var counted = Counted;
-            var remaining = counted is null && _startedEmpty && !_mustReset && HasMetAllMembers
+            var remaining = IsNewCluster && HasMetAllMembers
                 ? settings.FoundingDelay - _foundingWait
-                : settings.UpgradeDelay - (_mustReset ? TimeSpan.Zero : counted.GetValueOrDefault());
+                : settings.UpgradeDelay - (_mustReset ? TimeSpan.Zero : Counted.GetValueOrDefault());
             return remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero;
         }
     }
@@ -57,12 +57,23 @@ internal sealed class LevelRaiser(
 
     private TimeSpan? Counted => LevelCountdownCell.Read(store, Level);
 
+    private bool IsNewCluster => !IsReached && !_mustReset && store.System.Level.Read(store) == 0 && Counted is null
+        && (_startedEmpty || NewClusterCell.Exists(store, Level));
+
+    private bool MayWrite => readiness.IsReady && !turn.IsDiskFull;
+
     private bool HasMetAllMembers => turn.Placement.OtherHolders.All(repairedPeers.HasRepairedWith);
 
     private bool IsHeldBack => turn.Placement.OtherHolders.Append(turn.Self).Any(id => turn.Placement.Find(id)?.Meta.HoldsLevel == true);
 
     /// <summary>Checks at once, so that a new node without peers has its level before it serves any command.</summary>
     public void OnPlacement() => Check();
+
+    /// <summary>Records that the cluster is new, before any command can store data that would make it look like an existing one.</summary>
+    public void OnReady()
+    {
+        if (MayWrite && IsNewCluster && !NewClusterCell.Exists(store, Level)) WriteMarker(NewClusterCell.KeyOf(Level));
+    }
 
     public void OnTick()
     {
@@ -74,12 +85,13 @@ internal sealed class LevelRaiser(
         if (turn.Settings.LevelRaising is not { } settings) return;
         if (_lastCheckTicks is null)
         {
-            _startedEmpty = turn.Settings.KnownMembers.Count == 0 && store.CellCount == 0;
-            _mustReset = !_startedEmpty && settings.IsFirstStartAtLevel;
+            _startedEmpty = store.CellCount == 0;
+            _mustReset = settings.IsFirstStartAtLevel && !IsNewCluster;
         }
 
-        // A node of the previous release takes the level from the cell alone.
-        if (store.System.Level.Stored < LanguageLevel.Minimum && readiness.IsReady && !turn.IsDiskFull) WriteLevel(LanguageLevel.Minimum);
+        // This is the whole migration of an older directory. A node of the previous release takes the level from the cell alone.
+        if (store.System.Level.Stored < LanguageLevel.Minimum && MayWrite && !IsNewCluster)
+            WriteMarker(SystemCells.KeyOfLevel(LanguageLevel.Minimum));
 
         var elapsed = turn.Now.Since(_lastCheckTicks ?? turn.Now.Ticks);
         _lastCheckTicks = turn.Now.Ticks;
@@ -96,17 +108,18 @@ internal sealed class LevelRaiser(
         var counted = Counted;
         var (hasOlderMember, isHeldBack) = (turn.Placement.Lowest?.Meta.Level < Level, IsHeldBack);
         _mustReset |= hasOlderMember;
-        if (!readiness.IsReady || turn.IsDiskFull) return;
+        if (!MayWrite) return;
         _hasSeenCountdown |= counted is not null;
         if (_mustReset || (isHeldBack && counted is null)) Reset(counted, elapsed);
         else if (isHeldBack) _untilNotice = TimeSpan.Zero;
-        else if (counted is null && _startedEmpty) Found(settings, elapsed);
+        else if (IsNewCluster) Found(settings, elapsed);
         else Count(settings, counted, elapsed);
     }
 
     // If a member stays unreachable, the first step of the countdown turns this into an existing cluster.
     private void Found(LevelRaising settings, TimeSpan elapsed)
     {
+        OnReady();
         if ((_foundingWait += elapsed) < settings.FoundingDelay) return;
         if (HasMetAllMembers) Raise();
         else Count(settings, counted: null, elapsed);
@@ -119,7 +132,7 @@ internal sealed class LevelRaiser(
         (_uncounted, _untilNotice) = (TimeSpan.Zero, TimeSpan.Zero);
         if (counted != TimeSpan.Zero)
         {
-            var earlierWriters = turn.Placement.LivePeers.Count(peer => peer < turn.Self && turn.Placement.LevelOf(peer) >= Level);
+            var earlierWriters = turn.Placement.LivePeers.Count(peer => peer < turn.Self && turn.Placement.Find(peer)?.Meta.Level >= Level);
             if ((_resetWait += elapsed) < TimeSpan.FromSeconds(Math.Min(earlierWriters, ResetWaitSecondsMax))) return;
             WriteCountdown(TimeSpan.Zero);
         }
@@ -145,9 +158,9 @@ internal sealed class LevelRaiser(
 
     private void WriteCountdown(TimeSpan counted) => Write(LevelCountdownCell.KeyOf(Level), LevelCountdownCell.Encode(counted));
 
-    private void Raise() => WriteLevel(Level);
+    private void Raise() => WriteMarker(SystemCells.KeyOfLevel(Level));
 
-    private void WriteLevel(int level) => Write(SystemCells.KeyOfLevel(level), SystemCells.Encode(turn.Self, turn.Now.WallMs));
+    private void WriteMarker(CellKey key) => Write(key, SystemCells.Encode(turn.Self, turn.Now.WallMs));
 
     private void Write(CellKey key, byte[] payload)
     {

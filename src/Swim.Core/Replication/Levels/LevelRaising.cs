@@ -3,8 +3,11 @@ namespace Swim.Core.Replication;
 /// <summary>The settings of <see cref="LevelRaiser"/>.</summary>
 internal sealed record LevelRaising
 {
-    /// <summary>The founding delay of a node that can find other members, and may therefore be about to meet an older cluster.</summary>
-    public static readonly TimeSpan DiscoveryDelay = TimeSpan.FromMinutes(1);
+    /// <summary>
+    /// The founding delay of a node that can find other members, and may therefore be about to meet an older cluster. It is longer than a
+    /// call to a seed can take.
+    /// </summary>
+    public static readonly TimeSpan DiscoveryDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>The time for which a node of a new cluster waits before it raises the level. The default is zero.</summary>
     public TimeSpan FoundingDelay { get; init; }

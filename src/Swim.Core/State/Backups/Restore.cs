@@ -94,6 +94,7 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         if (messages.Reconcile((key, payload) => Write(key, payload, Buckets.BucketOf(key.Workflow.Place), now)) is [_, ..] doubtful)
             restored = restored with { DoubtfulMessages = doubtful };
         _store.MarkDirty(_store.Buckets.Select(static bucket => bucket.Number));
+        log.RequireLevel(_store.System.Level.Read(_store));
         // Nothing is unarchived here. The offline tools merely share this method.
         Unsealing.WriteCheckpoint(_store, log);
         return restored;
@@ -154,7 +155,8 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
     }
 
     private static bool DescribesOldMembers(Cell cell) =>
-        cell.Key.Kind is CellKind.Votes or CellKind.ClusterOrigin or CellKind.ClustersJoined or CellKind.LevelCountdown;
+        cell.Key.Kind is CellKind.Votes or CellKind.ClusterOrigin or CellKind.ClustersJoined or CellKind.LevelCountdown
+            or CellKind.NewCluster;
 
     // A `majority` workflow names the nodes that vote on its attempts. Those nodes no longer exist, so the workflow would wait for their
     // votes indefinitely.
@@ -168,7 +170,8 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
     {
         _store.UseWriter(WriterId.Next(self, 0, isShared: false, now.WallMs, prng));
         var authorAndTime = SystemCells.Encode(self, now.WallMs);
-        Write(SystemCells.KeyOfLevel(LanguageLevel.OfBackups), authorAndTime, Buckets.System, now);
+        var level = Math.Max(_store.System.Level.Read(_store), LanguageLevel.Minimum);
+        Write(SystemCells.KeyOfLevel(level), authorAndTime, Buckets.System, now);
         Write(ClusterOriginTracker.KeyOfOrigin(self), authorAndTime, Buckets.System, now);
         Write(ClusterPause.Key, ClusterPause.Encode(isPaused: true), Buckets.System, now);
         foreach (var (id, epoch) in head.Members) Write(SystemCells.KeyOfRemoval(id, epoch), authorAndTime, Buckets.System, now);

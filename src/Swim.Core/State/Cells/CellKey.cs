@@ -189,6 +189,9 @@ public enum CellKind : byte
     /// <summary>A register of a workflow method's run with event IDs that its earlier runs have received. The subkey is the page.</summary>
     RecentEventIds = 0x29,
 
+    /// <summary>A register in the system bucket that says that a node has started without data. The subkey is its language level.</summary>
+    NewCluster = 0x2A,
+
     /// <summary>The status of a task, which merges in the order of <see cref="TaskStatus"/>. The subkey is the task.</summary>
     Status = 0x41,
 

@@ -7,7 +7,8 @@ namespace Swim.Core.Storage;
 /// <summary>
 /// The node's write-ahead log. It stores records in the order in which they are appended, and they are durable up to
 /// <see cref="DurablePosition"/>. A record is atomic: a crash loses at most the records that weren't durable, and never leaves a gap, a
-/// partial record, or a record that wasn't appended. The class is synchronous, and isn't thread-safe.
+/// partial record, or a record that wasn't appended. The class is synchronous, and isn't thread-safe, except for
+/// <see cref="RequireLevel"/>.
 /// </summary>
 /// <remarks>
 /// The log consists of preallocated files called segments. Each has a <see cref="SegmentHeader"/>, then records that are each preceded by a
@@ -43,6 +44,10 @@ public sealed class CellLog : IDisposable
 
     // True if preparing the next segment ran out of disk space. Nothing more is prepared until the log has rolled over.
     private bool _isPreparationAbandoned;
+
+    // The format version of the current segment, and the version that the next record needs.
+    private uint _version;
+    private volatile uint _requiredVersion;
 
     private CellLog(IDisk disk, CellLogOptions options, Segment segment, RecoveryReport report, CheckpointStore checkpoints,
         List<(long First, long Bytes)> closedSegments)
@@ -104,7 +109,7 @@ public sealed class CellLog : IDisposable
             throw;
         }
 
-        return new CellLog(disk, options, segment, report, checkpoints, recovery.ClosedSegments);
+        return new CellLog(disk, options, segment, report, checkpoints, recovery.ClosedSegments) { _version = recovery.Version };
     }
 
     /// <summary>Opens a log that has never had a checkpoint, and passes each record to <paramref name="onRecord"/>.</summary>
@@ -127,11 +132,17 @@ public sealed class CellLog : IDisposable
         Invariant.Holds(record.Length <= RecordBytesMax, "a record is no longer than the cap");
         var size = RecordHeader.TotalSizeOf(record.Length, buckets);
         if (_pendingLength + (long)size > _options.PendingBytesMax) Flush();
-        if (!_segment.HasSpaceFor(_pendingLength + (long)size)) RollOver(size);
+        if (!_segment.HasSpaceFor(_pendingLength + (long)size) || _version < _requiredVersion) RollOver(size);
         RecordHeader.Write(Reserve(size), _segment.Seed, Position + 1, (uint)(Position - DurablePosition), record, buckets);
         _appendedBytes += size;
         return ++Position;
     }
+
+    /// <summary>
+    /// Makes the log unreadable for releases below a language level, before it takes another record. That record starts a segment with the
+    /// level's format version. All later segments keep the version, and a checkpoint never deletes the last one.
+    /// </summary>
+    internal void RequireLevel(int level) => _requiredVersion = SegmentHeader.VersionOf(level);
 
     /// <summary>
     /// Makes all appended records durable, with one write and one sync. After a <see cref="DiskFullException"/>, the call can be repeated.
@@ -260,7 +271,7 @@ public sealed class CellLog : IDisposable
     {
         Flush();
         if (Assertions.Enabled) Assertions.Check(DurablePosition == Position, "a segment is durable before the next one is created");
-        var header = new SegmentHeader(_options.Owner, Position + 1);
+        var header = new SegmentHeader(_options.Owner, Position + 1, Math.Max(_version, _requiredVersion));
         var bytes = Math.Max(NextSegmentBytes, SegmentHeader.Size + size);
         if (bytes > NextSegmentBytes) DiscardNextSegment();
         // An empty segment has the same name as the next one, which replaces it. A file must be closed before it can be replaced.
@@ -273,7 +284,7 @@ public sealed class CellLog : IDisposable
                 var next = _nextSegment is null ? Segment.Create(_disk, header, bytes) : _nextSegment.Complete(header);
                 if (!isReplaced) _closedSegments.Add((_segment.FirstPosition, _segment.EndOffset));
                 _segment.Dispose();
-                (_segment, _nextSegment, _isPreparationAbandoned) = (next, null, false);
+                (_segment, _version, _nextSegment, _isPreparationAbandoned) = (next, header.Version, null, false);
             });
         }
         catch (DiskFullException)

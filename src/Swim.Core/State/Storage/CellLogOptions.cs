@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Storage;
 
@@ -41,6 +42,9 @@ public sealed record CellLogOptions
     /// supply those buckets, or if the loss is acceptable. If false, which is the default, a damaged log isn't opened.
     /// </summary>
     public bool AcceptsDamage { get; init; }
+
+    /// <summary>The highest language level whose log can be opened. Only tests and the simulator change it.</summary>
+    internal int Level { get; init; } = LanguageLevel.Spoken;
 
     /// <summary>Returns a message for each invalid value. The sequence is empty if the options are valid.</summary>
     public IEnumerable<string> Validate()

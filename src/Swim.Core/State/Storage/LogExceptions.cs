@@ -29,7 +29,8 @@ public sealed class CorruptLogException(string file, long offset, string what)
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogFormatException(string file, uint found, uint supported)
     : Exception(string.Create(CultureInfo.InvariantCulture,
-        $"{file} has format version {found}; this program reads and writes version {supported}. Use the version that wrote it."))
+        $"{file} has format version {found}, and this release of Swim supports version {supported}. "
+        + $"{(found > supported ? "A newer release has written it, so upgrade Swim" : "Use the release that wrote it")}."))
 {
     /// <summary>The file that has the unsupported format.</summary>
     public string File { get; } = file;

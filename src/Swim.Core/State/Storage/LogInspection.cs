@@ -153,7 +153,7 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
     {
         using var file = disk.Open(Segment.NameOf(first));
         var header = new SegmentHeader(_owner ?? default, first);
-        if (!header.IsAtStartOf(file)) AddDamage(file.Name, "the header has a bad checksum");
+        if (header.ReadVersion(file) is null) AddDamage(file.Name, "the header has a bad checksum");
         var scanner = new SegmentScanner(new SegmentReader(file, header.Seed), first, firstOfNext, _manifest?.Through ?? 0)
         {
             OnRecord = OnRecord,

@@ -21,12 +21,16 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
     /// </summary>
     public List<(long First, long Bytes)> ClosedSegments { get; } = [];
 
+    /// <summary>The format version of the newest segment whose header is intact.</summary>
+    public uint Version { get; private set; } = SegmentHeader.FirstVersion;
+
     /// <summary>Runs the recovery. When it returns, the log is durable up to its last record.</summary>
     public Segment Run(out RecoveryReport report)
     {
+        var firstPositions = Segment.ListFirstPositions(disk);
+        ReadVersion(firstPositions);
         checkpoints.Recover(receiver, OnDamage);
         Segment.DeleteUnfinished(disk);
-        var firstPositions = Segment.ListFirstPositions(disk);
 
         // The checkpoint replaces every segment whose successor starts no later than the first record to replay.
         var replaced = firstPositions.Zip(firstPositions.Skip(1)).TakeWhile(pair => pair.Second <= checkpoints.Base + 1)
@@ -50,6 +54,19 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
             Damage = _damageCount == 0 ? Array.Empty<LogDamage>() : _damage,
         };
         return last;
+    }
+
+    // Versions never decrease, so the newest readable header decides. It is read first, so that nothing of a newer release's log is
+    // interpreted or changed.
+    private void ReadVersion(List<long> firstPositions)
+    {
+        foreach (var first in Enumerable.Reverse(firstPositions))
+        {
+            using var file = disk.Open(Segment.NameOf(first));
+            if (SegmentHeader.TryRead(file, options.Level) is not { } header) continue;
+            Version = header.Version;
+            return;
+        }
     }
 
     // Reports log files that should exist but are missing entirely.
@@ -90,7 +107,8 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
         return CreateSegment();
     }
 
-    private Segment CreateSegment() => Segment.Create(disk, new SegmentHeader(options.Owner, _position + 1), options.SegmentBytesAfter(0));
+    private Segment CreateSegment() =>
+        Segment.Create(disk, new SegmentHeader(options.Owner, _position + 1, Version), options.SegmentBytesAfter(0));
 
     private Segment RecoverSegment(long first, long? firstOfNext, out bool isDamaged)
     {
@@ -101,7 +119,7 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
             var damageCountBefore = _damageCount;
 
             // A header holds no data, so the damage has an empty range of records and an empty list of buckets.
-            if (!header.IsAtStartOf(file))
+            if (header.ReadVersion(file, options.Level) is null)
                 OnDamage(new LogDamage(file.Name, 0, SegmentHeader.Size, first, first - 1, []), "the header has a bad checksum");
             var reader = new SegmentReader(file, header.Seed);
             var scanner = new SegmentScanner(reader, first, firstOfNext, checkpoints.Through)

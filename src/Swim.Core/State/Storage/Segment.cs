@@ -5,7 +5,7 @@ namespace Swim.Core.Storage;
 /// <summary>One open file of the write-ahead log, with the offset at which its next record goes.</summary>
 /// <param name="File">The open file, which was preallocated and filled with zeros when it was created.</param>
 /// <param name="FirstPosition">The position of the file's first record.</param>
-/// <param name="Seed">The checksum of the file's header, which seeds the checksums of its records.</param>
+/// <param name="Seed">The value that seeds the checksums of the file's records.</param>
 /// <param name="EndOffset">The byte offset at which the next record goes.</param>
 internal sealed record Segment(IDiskFile File, long FirstPosition, uint Seed, long EndOffset) : IDisposable
 {
@@ -45,14 +45,14 @@ internal sealed record Segment(IDiskFile File, long FirstPosition, uint Seed, lo
         return Publish(disk, header, seed);
     }
 
-    /// <summary>Writes the header, makes the whole file durable, and returns the header's checksum.</summary>
+    /// <summary>Writes the header, makes the whole file durable, and returns the seed of its records.</summary>
     public static uint WriteHeader(IDiskFile file, SegmentHeader header)
     {
         var headerBytes = new byte[SegmentHeader.Size];
-        var seed = header.Write(headerBytes);
+        header.Write(headerBytes);
         file.Write(0, headerBytes);
         file.SyncData();
-        return seed;
+        return header.Seed;
     }
 
     /// <summary>Renames the complete and closed temporary file to its final name, and opens it.</summary>

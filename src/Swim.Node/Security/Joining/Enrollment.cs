@@ -38,12 +38,25 @@ internal static class Enrollment
         options = options with { Tls = TlsOptionRules.ModeOf(options) };
         if (options.HasTls || File.Exists(files.Keys) || File.Exists(files.RootCertificates))
             options = await PrepareFilesAsync(options, isTlsImplied, isInApplication, files, cancel).ConfigureAwait(false);
-        options = options with { Join = null, KeysFile = options.KeysFile ?? (File.Exists(files.Keys) ? files.Keys : null) };
-        if (ClusterContact.Read(files.Joined) is { } joined) options = ApplyJoinedContact(options, joined);
+        options = ApplyFiles(options, files);
         // The saved address wasn't known when the options were validated.
         return (ClusterKeys.FindConflict(options) ?? OpenAccessCheck.FindError(options)) is { } error
             ? throw new IOException(error)
             : options;
+    }
+
+    /// <summary>
+    /// Returns the options with the keys and settings that already exist, without changing any file. Returns null if the node can't call
+    /// its cluster before it has used its join token.
+    /// </summary>
+    public static NodeOptions? Preview(NodeOptions options) => options.Join is not null && !ClusterKeys.Exist(options)
+        ? null
+        : ApplyFiles(options with { Tls = TlsOptionRules.ModeOf(options) }, new SecurityFiles(options.DataDirectory));
+
+    private static NodeOptions ApplyFiles(NodeOptions options, SecurityFiles files)
+    {
+        options = options with { Join = null, KeysFile = options.KeysFile ?? (File.Exists(files.Keys) ? files.Keys : null) };
+        return ClusterContact.Read(files.Joined) is { } joined ? ApplyJoinedContact(options, joined) : options;
     }
 
     private static async Task<NodeOptions> PrepareFilesAsync(

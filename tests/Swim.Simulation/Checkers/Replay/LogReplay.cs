@@ -3,6 +3,7 @@ using Swim.Core.Cells.Packs;
 using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
+using Swim.Core.Workflows;
 using Swim.Simulation.Disk;
 using Swim.Simulation.Nodes;
 
@@ -58,7 +59,7 @@ internal sealed class LogReplay(Simulator cluster, SimNode node)
             OnAllDamaged = receiver.OnAllDamaged + (() => _damaged.UnionWith(Enumerable.Range(0, Buckets.CountOfAll))),
         };
         _store.ReadHistoryFrom(disk);
-        var options = cluster.World.LogSizes with { Owner = node.Id, AcceptsDamage = node.DecayCount > 0 };
+        var options = cluster.World.LogSizes with { Owner = node.Id, AcceptsDamage = node.DecayCount > 0, Level = LanguageLevel.Trial };
         using var log = CellLog.Open(disk, options, receiver, out _);
         return log.Position;
     }

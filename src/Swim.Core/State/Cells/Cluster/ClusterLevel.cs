@@ -18,6 +18,7 @@ public sealed record LevelRaised(int Level) : Output;
 internal sealed class ClusterLevel
 {
     private long _bucketVersion;
+    private int _reported;
 
     /// <summary>The level in use.</summary>
     public int Value => Math.Max(Stored, LanguageLevel.Minimum);
@@ -25,18 +26,23 @@ internal sealed class ClusterLevel
     /// <summary>The highest level that has a cell, or 0.</summary>
     public int Stored { get; private set; }
 
-    /// <summary>Rereads the system bucket if it has changed. Returns true if the level has increased.</summary>
+    /// <summary>Rereads the system bucket if it has changed. Returns true if the stored level has increased since the last call.</summary>
     public bool Refresh(CellStore store)
     {
-        if (store.Find(Buckets.System) is not { } bucket || bucket.Version == _bucketVersion) return false;
+        if (Read(store) <= _reported) return false;
+        _reported = Stored;
+        return true;
+    }
+
+    /// <summary>Returns <see cref="Stored"/>, including the cells that the current turn has merged.</summary>
+    public int Read(CellStore store)
+    {
+        if (store.Find(Buckets.System) is not { } bucket || bucket.Version == _bucketVersion) return Stored;
         _bucketVersion = bucket.Version;
 
         // Each level that has been used has its own cell, whose subkey is the level.
         var levels = bucket.Cells.Where(static cell => cell.Key.Kind == CellKind.LevelRaised)
             .Select(static cell => (int)cell.Key.Subkey.A);
-        var highest = levels.DefaultIfEmpty(0).Max();
-        if (highest <= Stored) return false;
-        Stored = highest;
-        return true;
+        return Stored = Math.Max(Stored, levels.DefaultIfEmpty(0).Max());
     }
 }

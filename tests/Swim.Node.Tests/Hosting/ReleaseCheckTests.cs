@@ -1,0 +1,103 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Contract;
+using Swim.Core.Membership;
+using Swim.Core.Primitives;
+using Swim.Core.Storage;
+using Swim.Core.Workflows;
+using Swim.Node.Configuration;
+using Swim.Node.Disk;
+using Swim.Node.Hosting;
+using Swim.Node.Platform;
+using Xunit;
+
+namespace Swim.Node.Tests.Hosting;
+
+/// <summary>A node starts from the directory of another release. The chaos scenario upgrade-refused has older nodes that respond.</summary>
+[Trait("Speed", "Slow")]
+public sealed class ReleaseCheckTests : IDisposable
+{
+    private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("swim-release-");
+
+    // The other member's ports. Nothing listens on the first or reads from the second.
+    private readonly Socket _closedPort = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+    private readonly UdpClient _udp = new(new IPEndPoint(IPAddress.Loopback, 0));
+
+    private NodeOptions Options =>
+        new() { DataDirectory = _home.FullName, GrpcPort = 0, HttpPort = 0, UdpPort = 0, LogLevel = LogLevel.None };
+
+    public void Dispose()
+    {
+        _closedPort.Dispose();
+        _udp.Dispose();
+        _home.Delete(recursive: true);
+    }
+
+    [Fact]
+    public async Task A_log_of_a_higher_level_is_refused_before_a_key_is_generated()
+    {
+        WriteDirectory(LanguageLevel.Trial, isLogMarked: true, memberLevel: LanguageLevel.Spoken);
+        var before = HashFiles();
+
+        var error = await Assert.ThrowsAsync<LogFormatException>(() => NodeHost.StartAsync(Options with { Tls = TlsMode.On }));
+
+        Assert.Contains("upgrade Swim", error.Message, StringComparison.Ordinal);
+        Assert.Equal(before, HashFiles());
+    }
+
+    [Theory]
+    [InlineData(LanguageLevel.Trial)]
+    [InlineData(LanguageLevel.Spoken)]
+    public async Task A_higher_stored_level_is_refused_even_in_a_log_of_the_first_format(int memberLevel)
+    {
+        WriteDirectory(LanguageLevel.Trial, isLogMarked: false, memberLevel);
+        var before = HashFiles();
+
+        var error = await Assert.ThrowsAsync<IOException>(() => NodeHost.StartAsync(Options));
+
+        Assert.Contains($"uses language level {LanguageLevel.Trial}", error.Message, StringComparison.Ordinal);
+        if (memberLevel == LanguageLevel.Trial) Assert.Equal(before, HashFiles());
+    }
+
+    [Fact]
+    public async Task An_older_member_that_does_not_respond_counts_as_dead()
+    {
+        WriteDirectory(level: 4, isLogMarked: false, memberLevel: 4);
+
+        await using var node = await NodeHost.StartAsync(Options);
+
+        Assert.Equal(MemberState.Dead, node.Parts.Membership.Members.Members[new NodeId(7)].State);
+    }
+
+    private void WriteDirectory(int level, bool isLogMarked, int memberLevel)
+    {
+        using var disk = LinuxDisk.OpenDirectory(_home.FullName);
+        var self = NodeIdentity.Open(disk).Id;
+        _closedPort.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var port = ((IPEndPoint)_closedPort.LocalEndPoint!).Port;
+        var other = new MemberMeta("other", "127.0.0.1", port, 0, ((IPEndPoint)_udp.Client.LocalEndPoint!).Port, "", 1)
+        {
+            Level = memberLevel,
+        };
+        NodeIdentity.SaveMembers(disk, MembersSnapshot.Of([new MemberRecord(new NodeId(7), 1, 0, MemberState.Alive, other)]));
+
+        var (store, outbox, now) = (new CellStore(new HybridLogicalClock()), new Outbox(), HostClock.Now);
+        store.UseWriter(WriterId.Next(self, 0, isShared: false, now.WallMs, new Prng(1)));
+        var (key, timestamp) = (SystemCells.KeyOfLevel(level), store.Clock.Tick(now));
+        store.Write(self, timestamp, dot => new Cell(key, timestamp, self, dot, SystemCells.Encode(self, now.WallMs)), Buckets.System);
+        store.Commit(outbox);
+
+        using var log = CellLog.Open(disk, new CellLogOptions { Owner = self, SegmentBytes = 1 << 16 }, static _ => { }, out _);
+        if (isLogMarked) log.RequireLevel(level);
+        log.Append(outbox.Items.OfType<Persist>().Single().Record.Span);
+        log.Flush();
+    }
+
+    private List<string> HashFiles() =>
+        [.. _home.GetFiles().Select(static file => $"{file.Name} {Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(file.FullName)))}")
+            .Order()];
+}
