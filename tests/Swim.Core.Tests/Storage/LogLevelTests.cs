@@ -64,7 +64,7 @@ public sealed class LogLevelTests
         log.RequireLevel(level);
         foreach (var record in Records(before + 1, before + after)) log.Append(record);
         log.Flush();
-        return disk;
+        return disk.Copy();
     }
 
     private static List<uint> VersionsOf(MemoryDisk disk) =>

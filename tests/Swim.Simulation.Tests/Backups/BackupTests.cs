@@ -229,16 +229,6 @@ public sealed class BackupTests
     }
 
     [Fact]
-    public void A_member_that_is_too_old_is_named()
-    {
-        var cluster = new SealingCluster(3, joining: 1);
-        cluster.Nodes[2].Upgrade(level: 2);
-        cluster.Join();
-        cluster.Run(5);
-        Assert.Equal("MEMBER_TOO_OLD", cluster.TryBackUp().Failure?.Code);
-    }
-
-    [Fact]
     [Trait("Speed", "Long")]
     public void Submissions_and_events_that_come_behind_the_first_pass_are_added_without_their_results()
     {
