@@ -70,10 +70,10 @@ internal sealed partial class Explainer
             : heldText.Describe(DecisionKind.Key, HeldDecisions.WholeWorkflow, cells.Bucket, check);
     }
 
-    // Returns null unless a majority has answered, but another node that wanted to start the same attempt may not have.
+    // Another node has proposed the same attempt. Returns null if every owner has answered by now.
     private string? DescribeContestedClaim(WorkflowCells cells, TaskDefinition task) =>
-        planner.Holds.Find(cells.Id, task.Index, DecisionKind.Claim) is { HasPassed: true, Check: { NeedsAll: true } check }
-        && heldText.DescribeMissingMembers(cells.Bucket, check) is [_, ..] missing
+        heldText.DescribeMissingMembers(cells.Bucket, planner.Holds.Find(cells.Id, task.Index, DecisionKind.Claim)!.Check)
+            is [_, ..] missing
             ? $"Ready, but the task may run at most once, and another node may have started it.{missing}"
             : null;
 

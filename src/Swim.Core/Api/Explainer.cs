@@ -22,12 +22,13 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Serves <c>swim explain</c>, which reports why each task of a workflow isn't running. It consults the same cells, queues and limits as
-/// this node's planner. If this node doesn't plan the workflow or isn't ready, the explanation says that the reason is unknown.
+/// Serves <c>swim explain</c>, which reports why each task of a workflow isn't running. For a ready task, it describes the
+/// <see cref="HoldReason"/> that this node's planner has. If this node doesn't plan the workflow or isn't ready, the explanation says that
+/// the reason is unknown.
 /// </summary>
 internal sealed partial class Explainer(
-    TurnContext turn, CellStore store, OwnerMemoryMonitor memory, Planner planner, PlannerRole plannerRole, JournalAgreement agreement,
-    HeldDecisionText heldText)
+    TurnContext turn, CellStore store, OwnerMemoryMonitor memory, IPlannerState planner, PlannerRole plannerRole,
+    JournalAgreement agreement, HeldDecisionText heldText)
 {
     private const int ListedMax = 16;
 
@@ -138,7 +139,7 @@ internal sealed partial class Explainer(
         if (cells is { AwaitsParent: true, AwaitedParent: { } parent })
             return NewExplanation(task, state, WaitReason.Dependencies, FlowText.DescribeParentWait(parent));
         if (state == TaskState.Pending && !run.IsReady(task)) return ExplainDependencies(run, task);
-        var hold = HoldReasons.Of(cells, task);
+        var hold = planner.Admission.FindStoredReason(cells, task);
         if (hold == HoldReason.KeyInUse && cells.Predecessor is { } earlier)
             return NewExplanation(
                 task, state, WaitReason.Limit, $"Ready; waits for the end of workflow {earlier.Id}, which has the same key.");
@@ -189,12 +190,12 @@ internal sealed partial class Explainer(
     private TaskExplanation ExplainReady(WorkflowCells cells, TaskDefinition task, TaskState state, HoldReason hold, int? ahead)
     {
         var sinceMs = turn.Now.WallMs - (long)cells.QueueTimeOf(task, turn.Now).TotalMilliseconds;
-        if (store.System.Pause.IsPaused)
+        if (hold == HoldReason.ClusterPaused)
             return NewExplanation(
                 task, state, WaitReason.Paused, "Ready, but the cluster is paused after a restore. 'swim cluster resume' continues it.");
         if (hold == HoldReason.WorkflowPaused)
             return NewExplanation(task, state, WaitReason.Paused, "Ready, but the workflow is paused. 'swim resume' continues it.");
-        if (store.System.Pause.Pools.PauseOf(cells, task) is { Name: var paused })
+        if (hold == HoldReason.PoolPaused && store.System.Pause.Pools.PauseOf(cells, task) is { Name: var paused })
             return NewExplanation(
                 task, state, WaitReason.Paused, $"Ready, but '{paused}' is paused. 'swim pool resume {paused}' continues it.");
         if (PlannerOf(cells) is var other && other != turn.Self)
@@ -208,28 +209,34 @@ internal sealed partial class Explainer(
                 $"Ready. The disk of its planner {NameOf(turn.Self)} is full. Free some space there.", sinceMs);
         if (!plannerRole.HasCompleteReplica(cells.Bucket))
             return NewExplanation(task, state, WaitReason.NotReady,
-                $"Ready. Its planner {NameOf(turn.Self)} is still synchronizing with the other members, after a start or a lost connection.", sinceMs);
-        hold = planner.Granter.FindHoldReason(cells, task);
-        if (hold == HoldReason.MethodBlocked)
-            return NewExplanation(
-                task, state, WaitReason.Limit, $"Ready, but its workflow method is blocked. See 'swim explain {cells.RootId}'.");
-        if (hold == HoldReason.OwnerMemoryFull && memory.FindWaitReason(cells.Bucket) is { } full)
-            return NewExplanation(task, state, WaitReason.Limit, $"Ready; waits for memory. {full}", sinceMs);
-        if (planner.Claims.Large.IsFullFor(cells))
-            return NewExplanation(
-                task, state, WaitReason.Limit, "Ready; waits for memory, which running tasks with large values take.", sinceMs);
-        if (planner.Majority.Find(cells.Id, task.Index) is { } claim)
-            return NewExplanation(
-                task, state, WaitReason.Majority, MajorityText.DescribeWait(turn, cells, claim), Math.Min(sinceMs, claim.SinceUnixMs));
-        if (DescribeMissingExecutor(task) is { } missing) return NewExplanation(task, state, WaitReason.NoMember, missing, sinceMs);
-        if (planner.Waiting.Breakers.DescribeWait(new TaskRef(cells.Id, task.Index)) is { } breaker)
-            return NewExplanation(task, state, WaitReason.Breaker, $"Ready; waits for {breaker}", sinceMs);
-        if (planner.Waiting.LimitGate.DescribeWait(new TaskRef(cells.Id, task.Index)) is { } limit)
-            return NewExplanation(task, state, WaitReason.Limit, $"Ready; waits for {limit}", sinceMs);
-        if (planner.Waiting.Queue.Tasks.Find(new TaskRef(cells.Id, task.Index)) is { } entry)
-            return NewExplanation(task, state, WaitReason.Slot, DescribeQueuePosition(task, entry, ahead), sinceMs);
-        if (DescribeContestedClaim(cells, task) is { } contest) return NewExplanation(task, state, WaitReason.Majority, contest, sinceMs);
-        return NewExplanation(task, state, WaitReason.Nothing, "Ready, and its planner knows no reason to wait. Ask again.", sinceMs);
+                $"Ready. Its planner {NameOf(turn.Self)} is still synchronizing with the other members, after a start or a lost connection.",
+                sinceMs);
+        return ExplainParked(cells, task, state, sinceMs, ahead);
+    }
+
+    private TaskExplanation ExplainParked(WorkflowCells cells, TaskDefinition task, TaskState state, long sinceMs, int? ahead)
+    {
+        var (taskRef, waiting) = (new TaskRef(cells.Id, task.Index), planner.Waiting);
+        return planner.Admission.FindReason(cells, task) switch
+        {
+            HoldReason.MethodBlocked => NewExplanation(
+                task, state, WaitReason.Limit, $"Ready, but its workflow method is blocked. See 'swim explain {cells.RootId}'."),
+            HoldReason.MethodCancelling => Because(WaitReason.Cancelling, "Ready, but its workflow method is being cancelled."),
+            HoldReason.OwnerMemoryFull => Because(WaitReason.Limit, $"Ready; waits for memory. {memory.FindWaitReason(cells.Bucket)}"),
+            HoldReason.LargePayloads => Because(WaitReason.Limit, "Ready; waits for memory, which running tasks with large values take."),
+            HoldReason.Votes when planner.Majority.Find(cells.Id, task.Index) is { } claim => NewExplanation(
+                task, state, WaitReason.Majority, MajorityText.DescribeWait(turn, cells, claim), Math.Min(sinceMs, claim.SinceUnixMs)),
+
+            // If nothing can run the task, the user must know that first, because the waits below would never end.
+            _ when DescribeMissingExecutor(task) is { } missing => Because(WaitReason.NoMember, missing),
+            HoldReason.Breaker => Because(WaitReason.Breaker, $"Ready; waits for {waiting.Breakers.DescribeWait(taskRef)}"),
+            HoldReason.Limit => Because(WaitReason.Limit, $"Ready; waits for {waiting.LimitGate.DescribeWait(taskRef)}"),
+            HoldReason.Slot => Because(WaitReason.Slot, DescribeQueuePosition(task, waiting.Queue.Tasks.Find(taskRef)!, ahead)),
+            HoldReason.RivalProposal when DescribeContestedClaim(cells, task) is { } contest => Because(WaitReason.Majority, contest),
+            _ => Because(WaitReason.Nothing, "Ready, and its planner knows no reason to wait. Ask again."),
+        };
+
+        TaskExplanation Because(WaitReason reason, string text) => NewExplanation(task, state, reason, text, sinceMs);
     }
 
     private string? DescribeMissingExecutor(TaskDefinition task)

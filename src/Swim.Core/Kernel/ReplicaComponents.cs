@@ -28,11 +28,7 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
         PlannerRole = new PlannerRole(
             Turn, Store, Replicator.Readiness, Replicator.InitialSync, Replicator.Refusals, Replicator.Takeover, Demoted);
         Agreement = new JournalAgreement(Turn, Store, Writes, Replicator, PlannerRole.HasCompleteReplica, PlannerRole.LeadsBucket);
-        Planner = new Planner(
-            Turn, Store, Writes, Replicator.Clock, Replicator.Acks, Replicator.ArchiveLoader, Agreement, SendForMethod);
-        DuePlans = new PlanningWorklist(
-            Store, Planner, PlannerRole, Runs, new OpenWorkflowScanner(Turn, Store, Planner, PlannerRole, Runs));
-        Inbox = new PlannerInbox(Turn, Planner, PlannerRole, DuePlans);
+        Planner = new PlannerComponents(this, SendForMethod);
         DisplacedEnds = new DisplacedOutcomeRecorder(Turn, Store, Writes, MayWrite);
         MemberRemover = new ReplacedMemberRemover(Turn, Store, Writes);
         Commands = new CommandComponents(this);
@@ -61,12 +57,12 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
     /// <summary>Runs the quorum protocol by which owners agree on the journals of workflow methods.</summary>
     public JournalAgreement Agreement { get; }
 
-    public Planner Planner { get; }
+    public PlannerComponents Planner { get; }
 
     /// <summary>The workflows that must be planned, because they have changed.</summary>
-    public PlanningWorklist DuePlans { get; }
+    public PlanningWorklist DuePlans => Planner.Worklist;
 
-    public PlannerInbox Inbox { get; }
+    public PlannerInbox Inbox => Planner.Inbox;
 
     public DisplacedOutcomeRecorder DisplacedEnds { get; }
 

@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
+using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
 using Xunit;
 using static Swim.Core.Tests.Methods.HandRun;
@@ -116,6 +117,27 @@ public sealed class MethodViewTests
             string.Join(", ", entries.Select(static entry => $"{entry.Kind} {entry.Task}".Trim())));
         Assert.Equal("on its start: calls a:step as step-1", entries[1].Text);
         Assert.Equal("on step-1 (succeeded): returns", entries[5].Text);
+    }
+
+    [Fact]
+    public void A_step_that_is_held_until_its_method_responds_to_a_cancellation_says_so()
+    {
+        var run = new HandRun();
+        run.Decide(Call(1) with { Document = 5 });
+        var step = run.Take("step");
+        run.Cluster.Ask(1, new CancelCommand("default", run.Id));
+        var decision = run.Take("method");
+        var failure = new TaskFailure("BUSY", "Try again.", Retryable: true);
+        run.Cluster.Say(
+            1, step.Assignment.Connection, new ResultInput(step.Assignment.Token, AttemptOutcomeKind.Failed, Array.Empty<byte>(), failure));
+
+        Assert.Null(run.TryTake("step", withinMs: 4_000));
+        var held = Assert.Single(Explain(run, "step-1").Tasks);
+        Assert.Equal(WaitReason.Cancelling, held.Reason);
+        Assert.EndsWith("Ready, but its workflow method is being cancelled.", held.Text);
+
+        run.Decide(decision);
+        Assert.NotNull(run.TryTake("step"));
     }
 
     private static MethodHealth Health(HandRun run) => run.Cluster.Replicas[new NodeId(1)].Methods;

@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
@@ -10,7 +11,7 @@ namespace Swim.Core.Planning;
 /// large backlog doesn't block the state loop. Workflows with running attempts come first, because they hold concurrency limits. Jobs that
 /// aren't due soon come last. Design: docs/internals/state.md.
 /// </summary>
-internal sealed class OpenWorkflowScanner(TurnContext turn, CellStore store, Planner planner, PlannerRole role, RunTable runs)
+internal sealed class OpenWorkflowScanner(TurnContext turn, CellStore store, BacklogTracker backlog, PlannerRole role, RunTable runs)
 {
     // Planning one workflow takes about as long as skipping this many.
     private const int PlanCost = 32;
@@ -52,7 +53,7 @@ internal sealed class OpenWorkflowScanner(TurnContext turn, CellStore store, Pla
         var workflows = new List<WorkflowId>();
         var budget = turn.Settings.WorkflowsPerStep * PlanCost;
         _urgentScan.Continue(runs.Open, id => TryTake(id, run => !run.IsDueAfter(turn.Now.WallMs + DueSoonMs)));
-        _hasFoundNew |= workflows.Exists(id => !planner.Waiting.Backlog.Has(id) && store.Find(id)!.IsOpen);
+        _hasFoundNew |= workflows.Exists(id => !backlog.Has(id) && store.Find(id)!.IsOpen);
         _hasFoundNew &= _urgentScan.IsInProgress;
         if (!_urgentScan.IsInProgress) _idleJobScan.Continue(runs.Open, id => TryTake(id, static run => run.IsIdleJob));
         if (_addedBuckets is { } added)

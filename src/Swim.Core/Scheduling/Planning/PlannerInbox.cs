@@ -1,4 +1,6 @@
 using Swim.Core.Contract;
+using Swim.Core.Planning.Claims;
+using Swim.Core.Planning.Holds;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -9,7 +11,10 @@ namespace Swim.Core.Planning;
 /// Routes messages from executors, voters and other planners to the planner's components. Reports about attempts are stored only if this
 /// node may commit them, and executors resend them otherwise.
 /// </summary>
-internal sealed class PlannerInbox(TurnContext turn, Planner planner, PlannerRole role, PlanningWorklist worklist)
+internal sealed class PlannerInbox(
+    TurnContext turn, PlannerRole role, PlanningWorklist worklist, ReadyTaskPipeline waiting, ClaimTracker claims,
+    AttemptCommitter committer, ClaimRelocator relocator, AttemptNotesWriter notesWriter, HeldDecisions holds, FailureConfirmer failures,
+    MajorityClaimCoordinator majority, MajorityVoter voter, MajorityLeaseRenewer renewals)
 {
     private readonly List<(NodeId Executor, AttemptEnded Ended)> _awaitingCheck = [];
 
@@ -24,27 +29,27 @@ internal sealed class PlannerInbox(TurnContext turn, Planner planner, PlannerRol
                 if (!TryCommit(from, ended)) OnOutcomeDeferred(from, ended);
                 break;
             case AttemptsRunning running:
-                foreach (var attempt in running.Attempts) planner.Failures.OnHeartbeat(from, attempt);
-                planner.Claims.OnRunning(from, running with { Attempts = [.. running.Attempts.Where(MayCommit)] });
+                foreach (var attempt in running.Attempts) failures.OnHeartbeat(from, attempt);
+                claims.OnRunning(from, running with { Attempts = [.. running.Attempts.Where(MayCommit)] });
                 break;
             case AttemptsHeld held:
                 return OnHeld(from, held);
             case AttemptHandedBack handedBack:
-                if (MayCommit(handedBack.Attempt)) planner.Committer.OnHandedBack(handedBack.Attempt);
-                planner.Claims.OnHandedBack(handedBack.Attempt);
+                if (MayCommit(handedBack.Attempt)) committer.OnHandedBack(handedBack.Attempt);
+                claims.OnHandedBack(handedBack.Attempt);
                 worklist.Add(handedBack.Attempt.Workflow);
                 break;
             case AttemptNotes notes:
-                if (MayCommit(notes.Attempt)) planner.Notes.OnNotes(from, notes);
+                if (MayCommit(notes.Attempt)) notesWriter.OnNotes(from, notes);
                 break;
             case MajorityAsk request:
-                planner.Voter.OnRequest(from, request);
+                voter.OnRequest(from, request);
                 break;
             case MajorityVotes votes:
-                worklist.Add(planner.OnVotes(from, votes));
+                OnVotes(from, votes);
                 break;
             default:
-                planner.Waiting.OnMessage(from, message);
+                waiting.OnMessage(from, message);
                 break;
         }
 
@@ -57,7 +62,7 @@ internal sealed class PlannerInbox(TurnContext turn, Planner planner, PlannerRol
     /// </summary>
     public void OnTick()
     {
-        foreach (var (executor, ended) in _awaitingCheck.Where(waiting => MayCommit(waiting.Ended.Attempt))) TryCommit(executor, ended);
+        foreach (var (executor, ended) in _awaitingCheck.Where(entry => MayCommit(entry.Ended.Attempt))) TryCommit(executor, ended);
         _awaitingCheck.Clear();
     }
 
@@ -65,24 +70,34 @@ internal sealed class PlannerInbox(TurnContext turn, Planner planner, PlannerRol
 
     private bool TryCommit(NodeId executor, AttemptEnded ended)
     {
-        var hasMoved = planner.Committer.HasMoved(executor, ended);
-        if (!planner.Committer.Commit(executor, ended)) return false;
-        turn.Send(
-            executor, new AttemptEndedAck(ended.Attempt) { AwaitsHandler = planner.Committer.AwaitsHandler(ended), HasMoved = hasMoved });
+        var hasMoved = committer.HasMoved(executor, ended);
+        if (!committer.Commit(executor, ended)) return false;
+        turn.Send(executor, new AttemptEndedAck(ended.Attempt) { AwaitsHandler = committer.AwaitsHandler(ended), HasMoved = hasMoved });
         return true;
     }
 
     // A success that can't be stored yet isn't acknowledged, but its attempt no longer needs its limits.
     private void OnOutcomeDeferred(NodeId executor, AttemptEnded ended)
     {
-        if (planner.Holds.IsPendingFor(ended.Attempt))
+        if (holds.IsPendingFor(ended.Attempt))
         {
             // The attempt must not count as lost while it waits.
-            planner.Claims.Find(ended.Attempt)?.UnansweredProbes = 0;
+            claims.Find(ended.Attempt)?.UnansweredProbes = 0;
             _awaitingCheck.Add((executor, ended));
         }
 
-        if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) planner.Waiting.LimitGate.ReleaseLimitsEarly(ended.Attempt);
+        if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) waiting.LimitGate.ReleaseLimitsEarly(ended.Attempt);
+    }
+
+    // A vote is either for a new claim, or for the renewal of a running attempt's lease.
+    private void OnVotes(NodeId from, MajorityVotes votes)
+    {
+        foreach (var vote in votes.Votes)
+        {
+            if (majority.OnVote(from, votes.Round, vote) is { } workflow) worklist.Add(workflow);
+        }
+
+        renewals.OnVotes(from, votes);
     }
 
     private SortedSet<WorkflowId> OnHeld(NodeId from, AttemptsHeld held)
@@ -90,8 +105,8 @@ internal sealed class PlannerInbox(TurnContext turn, Planner planner, PlannerRol
         var progressed = new SortedSet<WorkflowId>();
         foreach (var entry in held.Attempts)
         {
-            planner.Failures.OnHeartbeat(from, entry.Attempt);
-            if (MayCommit(entry.Attempt) && planner.Relocator.OnHeld(from, held.ExecutorEpoch, entry))
+            failures.OnHeartbeat(from, entry.Attempt);
+            if (MayCommit(entry.Attempt) && relocator.OnHeld(from, held.ExecutorEpoch, entry))
                 progressed.Add(entry.Attempt.Workflow);
         }
 

@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Planning.Claims;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
 
@@ -8,7 +9,9 @@ namespace Swim.Core.Planning;
 /// Collects the workflows that this node must plan before the current turn (batch of inputs) ends, and passes them to the <c>Planner</c>.
 /// Workflows are added when their cells change, and by <c>OpenWorkflowScanner</c> when this node takes over buckets.
 /// </summary>
-internal sealed class PlanningWorklist(CellStore store, Planner planner, PlannerRole role, RunTable table, OpenWorkflowScanner scanner)
+internal sealed class PlanningWorklist(
+    CellStore store, Planner planner, ReadyTaskPipeline waiting, ClaimTracker claims, PlannerRole role, RunTable table,
+    OpenWorkflowScanner scanner)
 {
     private readonly PagedSet<WorkflowId> _due = new();
 
@@ -34,7 +37,7 @@ internal sealed class PlanningWorklist(CellStore store, Planner planner, Planner
     public void AddAll()
     {
         scanner.AddAll();
-        Add(planner.Claims.Workflows);
+        Add(claims.Workflows);
     }
 
     /// <summary>Plans all due workflows, including those from the scanner's next step.</summary>
@@ -53,8 +56,8 @@ internal sealed class PlanningWorklist(CellStore store, Planner planner, Planner
 
         if (step is null) return;
         foreach (var cells in step.Select(store.Find).OfType<WorkflowCells>()) table.TrimIfSmall(DerivedRun.Of(cells));
-        planner.Waiting.LimitGate.PostponesRequests = scanner.IsFindingWork;
-        if (scanner.IsInProgress) planner.Waiting.WakeNextTurn();
+        waiting.LimitGate.PostponesRequests = scanner.IsFindingWork;
+        if (scanner.IsInProgress) waiting.WakeNextTurn();
     }
 
     /// <summary>Plans a workflow immediately, for a command whose reply depends on the result.</summary>

@@ -14,7 +14,7 @@ namespace Swim.Core.Planning;
 
 /// <summary>
 /// Holds the components in which a ready task waits before it is claimed: timers, pauses, circuit breakers, limits, the ready queue and the
-/// search for a free slot. It routes messages and ticks to them, and removes a task from all of them at once. <c>ClaimGranter</c> decides
+/// search for a free slot. It routes messages and ticks to them, and removes a task from all of them at once. <c>TaskParker</c> decides
 /// where each task waits.
 /// </summary>
 internal sealed class ReadyTaskPipeline

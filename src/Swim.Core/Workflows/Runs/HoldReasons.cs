@@ -9,12 +9,55 @@ namespace Swim.Core.Runs;
 internal enum HoldReason
 {
     None,
+
+    /// <summary>An owner of the workflow is nearly out of memory.</summary>
     OwnerMemoryFull,
+
+    /// <summary>The task's workflow method has forked, or has exceeded its share of memory.</summary>
     MethodBlocked,
+
+    /// <summary>An earlier job with the same key hasn't finished.</summary>
     KeyInUse,
     WorkflowPaused,
     ClusterPaused,
     PoolPaused,
+
+    /// <summary>The task's workflow method must first respond to its cancellation.</summary>
+    MethodCancelling,
+
+    /// <summary>The planner doesn't hold the term of the task's workflow method.</summary>
+    Term,
+
+    /// <summary>Starting the task is irreversible, or its workflow is about to time out, and a quorum hasn't confirmed that.</summary>
+    QuorumCheck,
+
+    /// <summary>Running attempts already hold too many large values.</summary>
+    LargePayloads,
+
+    /// <summary>The vote on a <c>majority</c> task's lease is in progress, or has failed and is repeated later.</summary>
+    Votes,
+
+    /// <summary>Too few voters are up to start that vote.</summary>
+    VotersUnreachable,
+
+    /// <summary>The vote was won, but a claim with a newer token has arrived meanwhile.</summary>
+    LeaseOutranked,
+
+    /// <summary>The proposal of an <c>at_most_once</c> attempt is being checked, while its slot is reserved.</summary>
+    Proposal,
+
+    /// <summary>Another node has proposed the same attempt, and hasn't answered.</summary>
+    RivalProposal,
+
+    /// <summary>A value or a manual retry on which the task depends hasn't reached this node.</summary>
+    CellsMissing,
+    Breaker,
+
+    /// <summary>A concurrency or rate limit, or the wait for a trial.</summary>
+    Limit,
+
+    /// <summary>The task is in the ready queue.</summary>
+    Slot,
 }
 
 /// <summary>

@@ -85,7 +85,7 @@ internal sealed class ClaimRelocator(TurnContext turn, CellStore store, RunWrite
     // reported fifty times a second.
     private void SendKeyNotice(WorkflowCells cells, AttemptId attempt, TrackedClaim claim)
     {
-        if (turn.Now.Ticks < claim.NextKeyNoticeTicks || turn.Placement.LevelOf(claim.Executor) < AttemptHasKey.Level) return;
+        if (turn.Now.Ticks < claim.NextKeyNoticeTicks) return;
         claim.NextKeyNoticeTicks = turn.Now.After(WorkerTiming.PingPeriod / 2);
         // A cancelled job counts as holding its key even if no other job has that key yet, because one may be enqueued at any time.
         var holdsJobKey = cells.Root is { Submission: not null } root

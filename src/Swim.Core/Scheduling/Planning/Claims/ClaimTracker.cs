@@ -2,7 +2,6 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning.Majority;
-using Swim.Core.Planning.Methods;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Pools;
@@ -18,16 +17,13 @@ namespace Swim.Core.Planning.Claims;
 /// unanswered, and determines when an attempt is lost. It is only in memory, and a new planner rebuilds it from the cells.
 /// </summary>
 internal sealed class ClaimTracker(
-    TurnContext turn, CellStore store, RunWriter writes, SlotOfferTable offers, DeadlineQueue timers, QuorumClaims quorumClaims)
+    TurnContext turn, CellStore store, RunWriter writes, SlotOfferTable offers, DeadlineQueue timers, TermGuard termGuard)
 {
     private readonly Dictionary<AttemptId, TrackedClaim> _claims = [];
     private readonly Dictionary<(WorkflowId Workflow, int Task), AttemptId> _attemptByTask = [];
 
     /// <summary>Limits the memory of the claims that have large arguments or results.</summary>
     public LargePayloadLimiter Large { get; } = new(store, timers);
-
-    /// <summary>Delays the claims within workflow methods until a quorum agrees.</summary>
-    public QuorumClaims Quorum => quorumClaims;
 
     /// <summary>The workflows that have a tracked claim.</summary>
     public IEnumerable<WorkflowId> Workflows => _claims.Keys.Select(static attempt => attempt.Workflow);
@@ -182,8 +178,7 @@ internal sealed class ClaimTracker(
     public void SendStop(AttemptId attempt, TrackedClaim claim)
     {
         // After its node has restarted, a worker may still be running the attempt, which stays open until that worker reconnects or its
-        // lease expires. A restarted executor below language level 5 doesn't get the epoch, and would wrongly reply that the attempt has
-        // stopped.
+        // lease expires.
         if (turn.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch) return;
         turn.Send(claim.Executor, new StopAttempt(attempt) { ExecutorEpoch = claim.ExecutorEpoch });
     }
@@ -247,16 +242,16 @@ internal sealed class ClaimTracker(
         if (turn.Placement.IsDown(claim.Executor)) return;
         if (claim.StopSent) SendStop(attempt, claim);
         else if (claim.Dispatch is null && store.Find(attempt.Workflow) is { Definition.Tasks: var tasks } cells
-            && QuorumClaims.NeedsQuorum(cells, tasks[attempt.Task])) ProbeWhenCommitted(cells, attempt, claim);
-        else if ((claim.Dispatch ??= RebuildDispatch(attempt, claim)) is { } dispatch) turn.Send(claim.Executor, dispatch);
+            && ClaimGuard.For(cells, tasks[attempt.Task]) == GuardKind.Term) ProbeWhenCommitted(cells, attempt, claim);
+        else if ((claim.Dispatch ?? RebuildDispatch(attempt, claim)) is { } dispatch) claim.Send(turn, dispatch);
     }
 
     // The executor isn't probed until a quorum has the claim, so its silence until then doesn't count.
     private void ProbeWhenCommitted(WorkflowCells cells, AttemptId attempt, TrackedClaim claim)
     {
-        if (!quorumClaims.MaySend(cells, claim) || RebuildDispatch(attempt, claim) is not { } dispatch) return;
+        if (!termGuard.MaySend(cells, claim) || RebuildDispatch(attempt, claim) is not { } dispatch) return;
         claim.UnansweredProbes--;
-        if (!claim.AwaitsQuorum) quorumClaims.DispatchWhenCommitted(cells, claim, dispatch, slot: null);
+        if (!claim.AwaitsQuorum) termGuard.Redispatch(cells, claim, dispatch);
     }
 
     // When this node takes over from another planner, it has no dispatch, so it rebuilds one from the cells with the claim's recorded

@@ -1,10 +1,7 @@
 using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning.Health;
-using Swim.Core.Planning.Majority;
-using Swim.Core.Planning.Methods;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Planning.Sagas;
 using Swim.Core.Planning.WorkStealing;
@@ -17,16 +14,15 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Claims;
 
 /// <summary>
-/// Carries out a claim that <c>ClaimGranter</c> has decided on. It stores which node runs the attempt and with which inputs, and sends that
-/// node the dispatch as soon as the claim is durable enough for the task.
+/// Writes a claim that <c>ClaimGranter</c> has decided on. It stores which node runs the attempt and with which inputs, and builds the
+/// dispatch for that node.
 /// </summary>
-internal sealed class ClaimWriter(
-    TurnContext turn, CellStore store, RunWriter writes, ReadyTaskPipeline waiting, ClaimTracker claims, MajorityClaimCoordinator majority)
+internal sealed class ClaimWriter(TurnContext turn, CellStore store, RunWriter writes, ReadyTaskPipeline waiting, ClaimTracker claims)
 {
     private readonly EffectWriter _effects = new(turn, writes);
 
-    /// <summary>Stores the claim, starts to track it, and builds its dispatch. The caller must pass the result to <c>Send</c>.</summary>
-    public WrittenClaim Write(NextAttempt next, ClaimParameters parameters)
+    /// <summary>Stores the claim, starts to track it, and builds its dispatch. The task's guard sends the result.</summary>
+    public WrittenClaim Write(NextAttempt next, ChosenSlot slot, ClaimRight right, CallArguments arguments)
     {
         var (cells, task, generation, number) = next;
         if (Assertions.Enabled)
@@ -35,6 +31,7 @@ internal sealed class ClaimWriter(
             Assertions.Check(
                 !cells.IsHeldByPause && !store.System.Pause.IsPaused && store.System.Pause.Pools.PauseOf(cells, task) is null,
                 "a paused workflow, pool or handler is not claimed");
+            Assertions.Check(!task.IsReplayed || !slot.HasLease, "a workflow method relies on its term, never on a majority lease");
             Assertions.Check(!cells.Run!.MustStop(task), "no attempt starts after its workflow was stopped");
             Assertions.Check(
                 cells.StatusOf(task.Index) is not { } prior
@@ -43,49 +40,20 @@ internal sealed class ClaimWriter(
         }
 
         var inputs = StaleInputs.CurrentInputsOf(cells, task);
-        var detail = TaskStatusDetail.Empty with { Executor = parameters.Slot.Executor, ExecutorEpoch = parameters.Slot.Epoch };
-        var status = new TaskStatus(generation, TaskState.Claimed, number, parameters.Timestamp, turn.Self, detail);
-        turn.Outbox.Notify(new TaskClaimed(cells.Id, task.Id, number, parameters.Slot.Executor, cells.QueueTimeOf(task, turn.Now)));
-        var dot = writes.WriteStatus(cells.Id, task.Index, parameters.Timestamp, status);
+        var detail = TaskStatusDetail.Empty with { Executor = slot.Source.Executor, ExecutorEpoch = slot.Source.Epoch };
+        var status = new TaskStatus(generation, TaskState.Claimed, number, right.Timestamp, turn.Self, detail);
+        turn.Outbox.Notify(new TaskClaimed(cells.Id, task.Id, number, slot.Source.Executor, cells.QueueTimeOf(task, turn.Now)));
+        var dot = writes.WriteStatus(cells.Id, task.Index, right.Timestamp, status);
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
-        writes.WriteInputs(attempt, parameters.Slot.Executor, inputs);
+        writes.WriteInputs(attempt, slot.Source.Executor, inputs);
         _effects.OnClaimed(cells, attempt, inputs);
-        if (parameters.Home is { } home && home != parameters.Slot.Executor)
-            RecordSteal(cells, task, attempt, parameters.Slot.Executor, home);
+        if (slot.Home is { } home && home != slot.Source.Executor)
+            RecordSteal(cells, task, attempt, slot.Source.Executor, home);
         var claim = claims.Track(attempt, status);
-        claim.OutcomeObservers = OutcomeObserversOf(next, parameters.Slot);
+        claim.OutcomeObservers = OutcomeObserversOf(next, slot.Source);
         if (Assertions.Enabled) Assertions.Check(cells.StatusOf(task.Index)?.CompareTo(status) == 0, "no status outranks a new claim");
-        var dispatch = DispatchBuilder.Build(turn, cells, attempt, parameters.Slot, parameters.Arguments) with
-        {
-            CreditsUsed = parameters.CreditsUsed,
-        };
-        return new WrittenClaim(claim, dispatch, parameters.Slot, dot.Seq);
-    }
-
-    /// <summary>
-    /// Sends the dispatch. Most tasks wait only for this node's log. A step of a workflow method that must not be overlooked or repeated
-    /// waits for the journal's quorum, and a <c>majority</c> task waits until most of its voters have stored the claim.
-    /// </summary>
-    public void Send(NextAttempt next, WrittenClaim written)
-    {
-        var (claim, dispatch, slot, sequence) = written;
-        claims.Large.Add(claim, next.Cells);
-        if (QuorumClaims.NeedsQuorum(next.Cells, next.Task))
-        {
-            claims.Quorum.DispatchWhenCommitted(next.Cells, claim, dispatch, slot);
-        }
-        else if (claim.Ballot is not null)
-        {
-            var deadlineMs = MajorityTiming.ExecutorDeadlineMs(dispatch.Attempt.Token, turn.Settings.Lease);
-            majority.DispatchWhenDurable(slot, dispatch with { LeaseUntilUnixMs = deadlineMs }, sequence);
-        }
-        else
-        {
-            if (Assertions.Enabled)
-                Assertions.Check(!next.NeedsVotes, "a majority task is not dispatched before most owners have its claim");
-            claim.Dispatch = dispatch;
-            turn.Send(slot.Executor, dispatch);
-        }
+        var dispatch = DispatchBuilder.Build(turn, cells, attempt, slot.Source, arguments) with { CreditsUsed = right.CreditsUsed };
+        return new WrittenClaim(claim, dispatch, slot.Source, dot.Seq);
     }
 
     // Returns the callbacks that report the outcome to the breaker, adaptive limits and learned placement, or null if none applies.
@@ -111,15 +79,6 @@ internal sealed class ClaimWriter(
             writes.Write(new CellKey(cells.Id, CellKind.Stolen, key), StolenAttemptCell.Encode(home));
     }
 }
-
-/// <summary>The slot, fencing token and arguments that the planner has chosen for an attempt.</summary>
-/// <param name="Slot">The executor and worker group that will run the attempt.</param>
-/// <param name="Home">The task's preferred node at the time that the slot was chosen, if it has one.</param>
-/// <param name="Timestamp">The timestamp of the claim, which is the attempt's fencing token.</param>
-/// <param name="CreditsUsed">The credits spent on this executor so far, or 0 if the credit is reserved until the dispatch is sent.</param>
-/// <param name="Arguments">The resolved arguments of the attempt.</param>
-internal readonly record struct ClaimParameters(
-    SlotSource Slot, NodeId? Home, HlcTimestamp Timestamp, long CreditsUsed, CallArguments Arguments);
 
 /// <summary>A stored claim whose dispatch hasn't been sent. <c>Sequence</c> is the number of the write that stored it.</summary>
 internal readonly record struct WrittenClaim(TrackedClaim Claim, Dispatch Dispatch, SlotSource Slot, ulong Sequence);

@@ -24,15 +24,14 @@ internal static class DispatchBuilder
         if (Assertions.Enabled) Assertions.Check(arguments.Failure is null, "an attempt is dispatched only with resolved arguments");
         var task = cells.Definition!.Tasks[attempt.Task];
         var key = EffectWriter.KeyOf(cells, attempt);
-        var isPreemptible = LossPolicy.MayBePreempted(cells, task, attempt.Generation)
-            && turn.Placement.LevelOf(slot.Executor) >= Scheduling.Level;
+        var isPreemptible = LossPolicy.MayBePreempted(cells, task, attempt.Generation);
         var json = ToolTrace.Concerns(task.Tool) ? ToolTrace.Inject(task.Tool, arguments.Json.ToArray(), TraceOf(cells)) : arguments.Json;
         return new Dispatch(attempt, turn.Placement.Epoch, slot.Epoch, 0, task.Tool, json, task.Timeout)
         {
             TaskName = task.Id,
             RunsAtMostOnce = task.AtMostOnce,
             HasPrivateHttp = task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost
-                && cells.Submitter?.Grants.MayUse(Grants.PrivateHttp) == true && turn.Placement.LevelOf(slot.Executor) >= Principal.Level,
+                && cells.Submitter?.Grants.MayUse(Grants.PrivateHttp) == true,
             Call = key == attempt.IdempotencyKey && arguments.SecretMark == ""
                 ? null
                 : new(key, arguments.SecretMark, cells.Submission!.Namespace),

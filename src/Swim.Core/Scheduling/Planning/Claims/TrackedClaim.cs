@@ -2,6 +2,7 @@ using Swim.Core.Cells.Journals;
 using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 
 namespace Swim.Core.Planning.Claims;
 
@@ -40,7 +41,7 @@ internal sealed class TrackedClaim(NodeId executor, ulong executorEpoch)
     // True once the planner has asked the executor to stop the attempt. Probes then repeat that request instead of the dispatch.
     public bool StopSent { get; set; }
 
-    // True while the dispatch waits for a quorum of owners to confirm the claim. Only claims within workflow methods do (`QuorumClaims`).
+    // True while the dispatch waits for a quorum of owners to confirm the claim. Only claims within workflow methods do (`TermGuard`).
     public bool AwaitsQuorum { get; set; }
 
     // For such a claim, the term (period of leadership over the method's run) in which this node made or adopted it. It is null for any
@@ -73,6 +74,13 @@ internal sealed class TrackedClaim(NodeId executor, ulong executorEpoch)
     // The time from which the next probe is scheduled. A heartbeat confirms a dispatch, but not a stop request: an attempt that keeps
     // running may never have received the request.
     public long LastContactTicks => StopSent ? SentTicks : Math.Max(LastHeartbeatTicks, SentTicks);
+
+    /// <summary>Sends the dispatch to the executor, and keeps it to resend as a probe.</summary>
+    public void Send(TurnContext turn, Dispatch dispatch)
+    {
+        (Dispatch, SentTicks) = (dispatch, turn.Now.Ticks);
+        turn.Send(Executor, dispatch);
+    }
 
     // Records the node to which the attempt's worker is connected, which may have changed.
     public void MoveTo(NodeId node, ulong epoch)

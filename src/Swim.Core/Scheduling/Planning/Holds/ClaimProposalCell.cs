@@ -36,7 +36,7 @@ internal static class ClaimProposalCell
         writer.Write(claimed.Token);
     });
 
-    /// <summary>Returns the proposal's task, or null if the cell is malformed. Older nodes store it without validation.</summary>
+    /// <summary>Returns the proposal's task, or null if the cell is malformed. Earlier releases stored it without validation.</summary>
     public static TaskRef? Read(Cell cell)
     {
         try

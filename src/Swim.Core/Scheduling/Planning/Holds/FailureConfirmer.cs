@@ -34,19 +34,21 @@ internal sealed class FailureConfirmer(
         var generation = status?.Generation ?? 0;
         if (HeldFailure.Find(cells, task.Index, generation) is not { } held) return false;
         var mustStop = cells.Run!.MustStop(task);
-        if (IsOtherAttemptClaimed(cells, task.Index, status)) return !mustStop;
+        if (TrackOtherClaim(cells, task.Index, status) is { HandedBack: false } other && !claims.IsLost(other)) return !mustStop;
         if (mustStop && cells.SelfAndAncestors().Any(IsAbandoned)) return false;
         claims.UntrackTask(cells.Id, task.Index);
         waiting.Leave(new TaskRef(cells.Id, task.Index));
-        if (!mustStop && !MayGiveUp(cells, task.Index, generation, held.Attempt, mayStillRun: HasSeveralWriters(cells))) return true;
+        if (!mustStop && !TryPassFinalCheck(cells, task.Index, generation, held.Attempt, mayStillRun: HasSeveralWriters(cells)))
+            return true;
         if (mustStop || !TryRestartChild(cells)) outcomes.FailAfterCheck(cells, task.Index, generation, held);
         return true;
     }
 
     /// <summary>
-    /// Returns true if the task may fail after this attempt. Pass <paramref name="mayStillRun"/> if an attempt could be running unnoticed.
+    /// Returns true if the task may fail after this attempt. Otherwise, begins or continues its check, and has the task planned again.
+    /// Pass <paramref name="mayStillRun"/> if an attempt could be running unnoticed.
     /// </summary>
-    public bool MayGiveUp(WorkflowCells cells, int task, int generation, int attempt, bool mayStillRun)
+    public bool TryPassFinalCheck(WorkflowCells cells, int task, int generation, int attempt, bool mayStillRun)
     {
         if (!outcomes.MayFail(cells, task, generation, attempt)) return false;
         if (!mayStillRun || holds.Find(cells.Id, task, DecisionKind.Failure) is not { Check.PassedTicks: { } passed } decision) return true;
@@ -105,14 +107,12 @@ internal sealed class FailureConfirmer(
         return false;
     }
 
-    // The claim is monitored as usual, so the task is planned again when that attempt ends or is lost.
-    private bool IsOtherAttemptClaimed(WorkflowCells cells, int task, TaskStatus? status)
+    // Returns the claim of an attempt other than the failed one, or null. That claim is monitored as usual, so the task is planned again
+    // when the attempt ends or is lost.
+    private TrackedClaim? TrackOtherClaim(WorkflowCells cells, int task, TaskStatus? status)
     {
-        if (status is not { State: TaskState.Claimed or TaskState.Running }) return false;
-        var attempt = ClaimedAttempt.Of(cells.Id, task, status);
+        if (status is not { State: TaskState.Claimed or TaskState.Running }) return null;
         var endKey = CellPayloads.AttemptEndKey(task, status.Generation, status.Attempt, status.Detail.Executor);
-        if (cells.Find(CellKind.AttemptEnd, endKey) is not null) return false;
-        var claim = claims.Track(attempt, status);
-        return !claim.HandedBack && !claims.IsLost(claim);
+        return cells.Find(CellKind.AttemptEnd, endKey) is null ? claims.Track(ClaimedAttempt.Of(cells.Id, task, status), status) : null;
     }
 }

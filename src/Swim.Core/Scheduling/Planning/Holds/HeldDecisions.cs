@@ -56,8 +56,7 @@ internal sealed class HeldDecisions(TurnContext turn, CellStore store, QuorumChe
     {
         // With two owners, any crash takes the majority away. So only what a late success can't put right waits there.
         var ownersMin = kind is DecisionKind.Compensation or DecisionKind.FailureHandler ? 2 : 3;
-        return turn.Placement.Map.HomeOwners(bucket).Length >= ownersMin && turn.Settings.DecideAloneAfter != TimeSpan.Zero
-            && turn.Placement.Lowest?.Meta.Level >= LanguageLevel.OfQuorumChecks;
+        return turn.Placement.Map.HomeOwners(bucket).Length >= ownersMin && turn.Settings.DecideAloneAfter != TimeSpan.Zero;
     }
 
     /// <summary>Returns true if this kind of decision needs a check in the workflow.</summary>
@@ -68,9 +67,9 @@ internal sealed class HeldDecisions(TurnContext turn, CellStore store, QuorumChe
     public bool NeedsCheck(WorkflowCells cells, DecisionKind kind) => NeedsCheck(cells.Bucket, kind) && (cells.MethodRoot is null
         || (cells.Method is null && kind is DecisionKind.Failure or DecisionKind.Timeout or DecisionKind.Cancellation));
 
-    /// <summary>Returns true if the decision may be made now. Otherwise, the task is planned again once it may.</summary>
+    /// <summary>Returns true if the decision may be made now. Otherwise, begins a check, which has the task planned again.</summary>
     public bool MayDecide(WorkflowCells cells, int task, DecisionKind kind, ulong facts) =>
-        !NeedsCheck(cells, kind) || IsReleased(Hold(cells, task, kind, facts));
+        !NeedsCheck(cells, kind) || TryRelease(Hold(cells, task, kind, facts));
 
     /// <summary>
     /// Returns true if a task may start its child now. A minority's child could replace the majority's, in which an
@@ -100,7 +99,7 @@ internal sealed class HeldDecisions(TurnContext turn, CellStore store, QuorumChe
         _byWorkflow.GetValueOrDefault(workflow)?.GetValueOrDefault((task, kind));
 
     /// <summary>Returns true if the check has passed, or if this node has waited long enough to decide alone, which is reported.</summary>
-    public bool IsReleased(HeldDecision decision)
+    public bool TryRelease(HeldDecision decision)
     {
         if (decision.HasPassed) return true;
         if (!MayDecideAlone(decision)) return false;

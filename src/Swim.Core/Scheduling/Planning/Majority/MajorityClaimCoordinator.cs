@@ -18,14 +18,14 @@ namespace Swim.Core.Planning.Majority;
 /// <remarks>
 /// The voters are the workflow's home owners at the time of its submission. A claim goes through these steps:
 /// <list type="number">
-/// <item><c>ClaimGranter</c> takes the task from the ready queue and reserves a credit. <c>RequestVotes</c> creates a token
+/// <item>When the task leaves the ready queue, <c>LeaseGuard</c> reserves a credit. <c>RequestVotes</c> creates a token
 /// (<c>MajorityTokens.Next</c>), and sends it to the voters.</item>
 /// <item>Each <see cref="MajorityVoter"/> grants a lease on the token, unless another token holds the lease for that task and
 /// generation.</item>
 /// <item><c>OnVote</c> counts the replies. If the vote fails or times out, the credit is released and the task returns to step 1 later. If
 /// it is won, the task is planned again.</item>
-/// <item><c>ClaimGranter</c> takes the result with <c>TakeWon</c>, and writes the claim with the token as its timestamp. If a limit or a
-/// circuit breaker now blocks the task, it calls <c>Abandon</c> instead, and the task returns to step 1 later.</item>
+/// <item><c>LeaseGuard</c> takes the result with <c>TakeWon</c>, and the claim is written with the token as its timestamp. If a limit or a
+/// circuit breaker now blocks the task, the guard calls <c>Abandon</c> instead, and the task returns to step 1 later.</item>
 /// <item><c>DispatchWhenDurable</c> holds the dispatch until most home owners have that write on disk (<c>OnAcked</c>), and then sends it
 /// with the lease's expiry time.</item>
 /// <item>While the executor sends heartbeats, <c>MajorityLeaseRenewer</c> repeats the vote four times per lease, and sends
@@ -63,17 +63,14 @@ internal sealed class MajorityClaimCoordinator(
     /// <summary>Returns true while a written claim is waiting to reach the disks of most home owners.</summary>
     public bool IsAwaitingDurability(AttemptId attempt) => _awaitingDurability.ContainsKey(attempt);
 
-    /// <summary>
-    /// Returns true if the attempt must wait, because its vote is in progress or its retry isn't due. Discards a pending claim for another
-    /// attempt.
-    /// </summary>
-    public bool IsInProgress(WorkflowId workflow, int task, int generation, int number)
+    /// <summary>Returns true if the task must wait, because its vote is in progress or its retry isn't due.</summary>
+    public bool IsInProgress(WorkflowId workflow, int task) => Find(workflow, task) is { } claim
+        && (claim.Phase == MajorityPhase.Voting || (claim.Phase == MajorityPhase.Waiting && turn.Now.Ticks < claim.RetryTicks));
+
+    /// <summary>Discards the task's pending claim, unless it is for this attempt.</summary>
+    public void DiscardOtherAttempt(WorkflowId workflow, int task, int generation, int number)
     {
-        if (!_pending.TryGetValue((workflow, task), out var claim)) return false;
-        if (claim.Generation == generation && claim.Number == number)
-            return claim.Phase == MajorityPhase.Voting || (claim.Phase == MajorityPhase.Waiting && turn.Now.Ticks < claim.RetryTicks);
-        Remove((workflow, task), claim);
-        return false;
+        if (Find(workflow, task) is { } claim && (claim.Generation, claim.Number) != (generation, number)) Remove((workflow, task), claim);
     }
 
     /// <summary>
@@ -95,21 +92,24 @@ internal sealed class MajorityClaimCoordinator(
     }
 
     /// <summary>Releases the credit and the lease of a vote whose token was never dispatched, and never will be.</summary>
-    public void Abandon(PendingMajorityClaim claim)
+    public void Abandon(SlotSource slot, AttemptId attempt)
     {
-        credits.Unreserve(claim.Slot);
-        RecordEnded(claim.Attempt);
+        credits.Unreserve(slot);
+        RecordEnded(attempt);
     }
 
-    /// <summary>Returns true if enough voters appear to be up. Otherwise, schedules a retry of the claim.</summary>
-    public bool CheckVotersReachable(WorkflowCells cells, int task, int generation, int number)
+    /// <summary>Returns true if enough voters appear to be up.</summary>
+    public bool AreVotersReachable(WorkflowCells cells)
     {
         var counted = MajorityBallot.CountedOf(cells.Submission!.Voters, turn.Placement);
-        if (counted.Length > 0 && counted.Count(voter => !turn.Placement.IsDown(voter)) >= MajorityBallot.NeededOf(counted.Length))
-            return true;
-        var claim = GetOrAdd((cells.Id, task), generation, number);
+        return counted.Length > 0 && counted.Count(voter => !turn.Placement.IsDown(voter)) >= MajorityBallot.NeededOf(counted.Length);
+    }
+
+    /// <summary>Schedules another try for an attempt whose vote can't start now.</summary>
+    public void RetryLater(WorkflowId workflow, int task, int generation, int number)
+    {
+        var claim = GetOrAdd((workflow, task), generation, number);
         (claim.Phase, claim.Ballot, claim.RetryTicks) = (MajorityPhase.Waiting, null, turn.Now.After(MajorityTiming.RetryDelayMax));
-        return false;
     }
 
     /// <summary>Asks the voters for a lease. The caller has reserved a credit for the slot.</summary>
@@ -229,9 +229,7 @@ internal sealed class MajorityClaimCoordinator(
 
         _awaitingDurability.Remove(attempt);
         // If the credit was lost meanwhile, the executor may have no free slot, and then hands the attempt back.
-        claim.Dispatch = dispatch with { CreditsUsed = credits.UseReserved(slot) };
-        claim.SentTicks = turn.Now.Ticks;
-        turn.Send(slot.Executor, claim.Dispatch);
+        claim.Send(turn, dispatch with { CreditsUsed = credits.UseReserved(slot) });
     }
 
     private void CancelDispatch(AttemptId attempt)
@@ -268,7 +266,7 @@ internal sealed class MajorityClaimCoordinator(
 
     private void Fail(PendingMajorityClaim claim, TimeSpan wait)
     {
-        Abandon(claim);
+        Abandon(claim.Slot, claim.Attempt);
         (claim.Phase, claim.RetryTicks) = (MajorityPhase.Waiting, turn.Now.After(wait));
     }
 

@@ -134,7 +134,8 @@ internal sealed class MajorityVoter(TurnContext turn, CellStore store, ClockMoni
         var isVoter = request.Voters.Contains(turn.Self);
         if (!isVoter || IsOtherSubmission(request, cells) || FindUncountedVoters(request) is not { } uncounted)
             return new LeaseVote(attempt, VoteVerdict.OtherVoters, 0, 0);
-        if (RemainingLeaseMs(Math.Max(LatestChangeTicks(request.Voters), LatestUnknownSinceTicks(uncounted))) is > 0 and var settlingMs)
+        var unknownSinceTicks = RecordUnknownVoters(uncounted);
+        if (RemainingLeaseMs(Math.Max(LatestChangeTicks(request.Voters), unknownSinceTicks)) is > 0 and var settlingMs)
             return new LeaseVote(attempt, VoteVerdict.Settling, 0, settlingMs);
         if (!CannotHaveVotedBefore(cells) && RemainingLeaseMs(_started.Ticks) is > 0 and var restartedMs)
             return new LeaseVote(attempt, VoteVerdict.Restarted, 0, restartedMs);
@@ -168,8 +169,9 @@ internal sealed class MajorityVoter(TurnContext turn, CellStore store, ClockMoni
         return null;
     }
 
-    // A voter that this node doesn't know may have left just now, so its wait starts when this node first hears of it.
-    private long LatestUnknownSinceTicks(List<NodeId> uncounted)
+    // A voter that this node doesn't know may have left just now, so its wait starts when this node first hears of it. Returns the
+    // latest of those times.
+    private long RecordUnknownVoters(List<NodeId> uncounted)
     {
         var last = long.MinValue;
         foreach (var unknown in uncounted.Where(node => turn.Placement.Find(node) is null))

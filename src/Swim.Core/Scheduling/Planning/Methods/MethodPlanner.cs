@@ -81,7 +81,7 @@ internal sealed class MethodPlanner(
         /// <summary>New inputs are waiting, so the method's task becomes pending.</summary>
         RequestDecision,
 
-        /// <summary>A decision is already requested, and <c>Planner</c> claims or monitors its attempt.</summary>
+        /// <summary>A decision is already requested, and <c>TaskPlanner</c> claims or monitors its attempt.</summary>
         RunAttempt,
 
         /// <summary>Replaces an attempt whose response couldn't be stored, or cuts a blocked run's backoff short.</summary>
@@ -188,7 +188,7 @@ internal sealed class MethodPlanner(
             replans.AddNow(child.Id);
     }
 
-    // Replans the children that `QuorumClaims.MustWait` has held, once this node has a term and no cancellation is pending.
+    // Replans the children that `TaskParker` has held, once this node has a term and no cancellation is pending.
     private void ReleaseHeld(WorkflowCells root, MethodRun method)
     {
         if (method.BlockedWorkflows.Count == 0 || (root.IsOpen && (method.IsCancelPending || proposer.EnsureLeadership(root) is null)))

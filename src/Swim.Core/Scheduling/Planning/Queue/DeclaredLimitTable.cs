@@ -1,4 +1,3 @@
-using Swim.Core.Contract;
 using Swim.Core.Ownership;
 using Swim.Core.Pools;
 using Swim.Core.Replication;
@@ -18,7 +17,6 @@ internal sealed class DeclaredLimitTable(TurnContext turn)
     private Dictionary<string, Entry> _byTool = [];
     private PoolDirectory? _directory;
     private Placement? _placement;
-    private bool _hasReportedOldMember;
     private long _recountedTicks = long.MinValue;
 
     /// <summary>True while other planners may not yet have counted their running attempts against a new concurrency limit.</summary>
@@ -33,7 +31,6 @@ internal sealed class DeclaredLimitTable(TurnContext turn)
         if (directory == _directory && turn.Placement == _placement) return null;
         (_directory, _placement) = (directory, turn.Placement);
         var (previous, current) = (_byTool, _byTool = Build(directory));
-        ReportOldMember();
         var changes = previous.Keys.Union(current.Keys)
             .Select(tool => (Tool: tool, Before: previous.GetValueOrDefault(tool)?.Limits, After: current.GetValueOrDefault(tool)?.Limits))
             .Where(static one => !DeclaredLimits.AreEqual(one.Before, one.After)).ToList();
@@ -68,16 +65,6 @@ internal sealed class DeclaredLimitTable(TurnContext turn)
         }
 
         return byTool;
-    }
-
-    private void ReportOldMember()
-    {
-        if (_hasReportedOldMember || !_byTool.Values.Any(static entry => !entry.Limits.IsEmpty)) return;
-        foreach (var member in turn.Placement.LivePeers.Where(peer => turn.Placement.LevelOf(peer) < LanguageLevel.OfDeclaredLimits))
-        {
-            _hasReportedOldMember = true;
-            turn.Outbox.Notify(new LimitsNotEnforced(turn.Placement.NameOf(member)));
-        }
     }
 
     // A task with `use_handler_settings` has no copies, so all of its stored limits are its own.

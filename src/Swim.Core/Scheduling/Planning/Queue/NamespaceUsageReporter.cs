@@ -42,9 +42,7 @@ internal sealed class NamespaceUsageReporter(TurnContext turn, CellStore store)
     private void Report(string name, Usage usage)
     {
         var report = new UsageReport(name, new NamespaceUse(usage.Workflows, usage.Queued), [.. usage.NewWorkflows]);
-        var owners = turn.Placement.ActingOwners(NamespaceLimits.BucketOf(name));
-        foreach (var owner in owners.Where(owner => turn.Placement.LevelOf(owner) >= NamespaceLimits.Level).Take(3))
-            turn.Send(owner, report);
+        foreach (var owner in turn.Placement.ActingOwners(NamespaceLimits.BucketOf(name)).Take(3)) turn.Send(owner, report);
     }
 
     private sealed class Usage

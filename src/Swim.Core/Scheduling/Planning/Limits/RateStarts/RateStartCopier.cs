@@ -13,9 +13,6 @@ internal sealed class RateStartCopier(TurnContext turn, RateStartLedger ledger)
     // At this pace, a new owner receives 100,000 starts in half the time for which it waits before it grants a permit.
     private const int StartsPerTickMax = 4 * PermitAsks.CountMax;
 
-    // An older node would count a copy as a lease, which could block a later request of the same attempt.
-    private const int ReceiverLevel = LanguageLevel.OfQuorumChecks;
-
     private static readonly TimeSpan ResendPeriod = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<NodeId, Unconfirmed> _unconfirmedByNode = [];
@@ -87,15 +84,13 @@ internal sealed class RateStartCopier(TurnContext turn, RateStartLedger ledger)
     {
         var owner = key.OwnerIn(turn.Placement);
         var node = owner == turn.Self ? StandbyOf(key) : owner;
-        return CanReceive(node) ? (node, turn.Placement.EpochOf(node)) : (NodeId.None, 0);
+        return (node, turn.Placement.EpochOf(node));
     }
 
     // Rendezvous hashing spreads the copies, and moves few of them when the members change.
     private NodeId StandbyOf(LimitKey key) => turn.Placement.LivePeers
-        .Where(peer => CanReceive(peer) && turn.Placement.Find(peer) is { Meta.IsLeaving: false })
+        .Where(peer => turn.Placement.Find(peer) is { Meta.IsLeaving: false })
         .DefaultIfEmpty(NodeId.None).MaxBy(peer => StableHash.Of(key.Name, peer.Value));
-
-    private bool CanReceive(NodeId node) => turn.Placement.LevelOf(node) >= ReceiverLevel;
 
     private sealed class Unconfirmed
     {

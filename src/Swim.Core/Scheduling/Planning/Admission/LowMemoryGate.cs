@@ -51,7 +51,11 @@ internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemo
     public bool MustWait(WorkflowCells cells, string tool) => memory.IsFull(cells.Bucket) && (IsPaused(tool) || !MayContinue(cells));
 
     /// <summary>Queues a blocked task. It is planned again when it is the oldest, or when memory is available.</summary>
-    public void Enqueue(WorkflowCells cells, TaskDefinition task) => _waiting.Add(new(CreatedOf(cells), cells.Id, task.Index, task.Tool));
+    public void Enqueue(WorkflowCells cells, TaskDefinition task)
+    {
+        _waiting.Add(new(CreatedOf(cells), cells.Id, task.Index, task.Tool));
+        SkipPausedWaiters();
+    }
 
     /// <summary>Records that a task is starting. If memory is full, its workflow becomes the leader.</summary>
     public void OnStart(NextAttempt next)
@@ -70,12 +74,14 @@ internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemo
         if (_waiting.Count + _skipped.Count == 0) _failingTools.Clear();
         else if (_leader is { } leader && claims.Workflows.Any(id => store.Find(id)?.RootId == leader)) _activeTicks = turn.Now.Ticks;
         else DemoteLeaderIfFailed();
+        SkipPausedWaiters();
         for (var woken = 0; woken < WakeCount && FindOldestWaiter() is { } first; woken++)
         {
             if (store.Find(first.Workflow) is { } cells && MustWait(cells, first.Tool)) return;
             if (woken == 0 && !TryBeginRound(first)) return;
             _waiting.Remove(first);
             _skipped.Remove(first);
+            SkipPausedWaiters();
             timers.Add(new TaskRef(first.Workflow, first.Task), TimeSpan.Zero);
         }
     }
@@ -90,9 +96,14 @@ internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemo
 
     private bool IsPaused(string tool) => turn.Now.Ticks < _pausedUntilTicks && _failingTools.Contains(tool);
 
-    private Waiter? FindOldestWaiter()
+    // Keeps the first entry of `_waiting` one whose tool isn't paused, on which `FindOldestWaiter` relies.
+    private void SkipPausedWaiters()
     {
         for (; _waiting.Count > 0 && IsPaused(_waiting.Min.Tool); _waiting.Remove(_waiting.Min)) _skipped.Add(_waiting.Min);
+    }
+
+    private Waiter? FindOldestWaiter()
+    {
         if (_skipped.Count == 0 || IsPaused(_skipped.Min.Tool)) return _waiting.Count > 0 ? _waiting.Min : null;
         return _waiting.Count > 0 && _waiting.Min.CompareTo(_skipped.Min) < 0 ? _waiting.Min : _skipped.Min;
     }

@@ -75,7 +75,7 @@ internal sealed class LossRecord
     private void Add(Cell cell, AttemptEndValue end)
     {
         var lostMs = cell.Timestamp.PhysicalMs;
-        // An older planner records no duration and runs no trials, so each of its losses counts.
+        // A loss without a duration was stored by a release that ran no trials, so it always counts.
         var counts = _consecutiveLosses < LossesBeforeTrial || end.RunMs is not { } runMs
             || TrialLeft(lostMs - runMs, lostMs) > TimeSpan.Zero;
         HasFailedTrial = counts && _consecutiveLosses >= LossesBeforeTrial;

@@ -1,0 +1,56 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning.Control;
+using Swim.Core.Planning.Holds;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
+
+namespace Swim.Core.Planning;
+
+/// <summary>
+/// The part of the planner that applies the decisions of <see cref="KeyArbiter"/>. It holds a workflow until it has its idempotency key,
+/// and cancels a workflow that has lost that key. <c>advance</c> plans a workflow that has just been cancelled.
+/// </summary>
+internal sealed class KeyPlanner(
+    TurnContext turn, CellStore store, RunWriter writes, KeyArbiter keys, ReplanQueue replans, Action<WorkflowCells> advance)
+{
+    /// <summary>
+    /// Cancels a workflow that has lost its key. After a partition, two workflows may have the same idempotency key (<c>Rivals</c>). One
+    /// keeps the key, and the others are cancelled.
+    /// </summary>
+    public void YieldKey(WorkflowCells cells)
+    {
+        if (cells is not { Phase: WorkflowPhase.Active, Run: { } run, SupersededBy: { } holder } || run.Outcome.IsTerminal()) return;
+        // A workflow method may have started on other owners, so it yields only if the conflicting run is known to have started.
+        if (run.Method is not null && !cells.AwaitsKey && store.Find(holder)?.HasCommittedEntry != true) return;
+        if (!keys.MayCancel(cells, holder))
+        {
+            replans.AddAfter(KeyArbiter.LoserPollMs, cells.Id, HeldDecisions.WholeWorkflow);
+            return;
+        }
+
+        turn.Outbox.Notify(new KeyYielded(cells.Id, holder));
+        writes.WriteStop(cells, StopCause.Cancelled);
+        advance(cells);
+    }
+
+    /// <summary>
+    /// Tries to decide who gets the workflow's key. Returns true if nothing of the workflow may be planned, because it has neither been
+    /// given its key nor been stopped for losing it.
+    /// </summary>
+    public bool HoldForKey(WorkflowCells cells)
+    {
+        if (!cells.AwaitsKey) return false;
+        if (cells.IsKeyUndecided && keys.TryDecide(cells, hasCaller: false))
+        {
+            foreach (var rival in cells.Rivals) replans.AddNow(rival.Id);
+            YieldKey(cells);
+        }
+
+        // A tie also depends on repairs and on time, which wake no workflow.
+        if (cells.IsKeyUndecided && cells.SharesPlace) replans.AddDelayed(cells.Id);
+        return cells.IsKeyUndecided || (cells.AwaitsKey && cells.Phase == WorkflowPhase.Active);
+    }
+}
