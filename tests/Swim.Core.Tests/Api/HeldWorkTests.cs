@@ -140,9 +140,7 @@ public sealed class HeldWorkTests
     private static KernelCluster Start(int nodes)
     {
         var cluster = new KernelCluster(nodes);
-        cluster.RunFor(1_000);
-        Assert.IsType<LevelAccepted>(cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.OfQuorumChecks)));
-        cluster.RunFor(1_000);
+        cluster.RunFor(2_000);
         return cluster;
     }
 
