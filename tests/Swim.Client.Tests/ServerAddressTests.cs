@@ -37,6 +37,15 @@ public sealed class ServerAddressTests
     [InlineData("[::1")]
     public void Anything_else_is_refused(string text) => Assert.False(ServerAddress.TryParse(text, out _));
 
+    [Theory]
+    [InlineData("::1", "[::1]:9")]
+    [InlineData("fd00::1:80", "[fd00::1:80]:9")]
+    [InlineData("[::1]:80", "[::1]:80")]
+    [InlineData("http://n1/", "n1:9")]
+    [InlineData("n1:0", null)]
+    public void A_seed_has_its_own_default_port_and_needs_no_brackets(string text, string? expected) =>
+        Assert.Equal(expected, Node.Configuration.HostPort.TryParse(text, 9, out var seed) ? seed.ToString() : null);
+
     [Fact]
     public void Null_is_not_an_address()
     {

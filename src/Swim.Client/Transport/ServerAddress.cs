@@ -40,14 +40,16 @@ public readonly record struct ServerAddress(string Host, int Port)
     /// </param>
     /// <param name="address">When this method returns <see langword="true"/>, contains the parsed address.</param>
     /// <returns><see langword="true"/> if <paramref name="text"/> is a valid address; otherwise, <see langword="false"/>.</returns>
-    public static bool TryParse([AllowNull] string text, out ServerAddress address)
+    public static bool TryParse([AllowNull] string text, out ServerAddress address) => TryParse(text, DefaultPort, out address);
+
+    internal static bool TryParse(string? text, int defaultPort, out ServerAddress address)
     {
         text = text?.Trim() ?? "";
         if (text.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)) text = text[Scheme.Length..].TrimEnd('/');
         var colon = text.LastIndexOf(':');
         var hasPort = colon > text.LastIndexOf(']');
         var host = hasPort ? text[..colon] : text;
-        address = new ServerAddress(host.StartsWith('[') && host.EndsWith(']') ? host[1..^1] : host, DefaultPort);
+        address = new ServerAddress(host.StartsWith('[') && host.EndsWith(']') ? host[1..^1] : host, defaultPort);
         if (hasPort)
         {
             if (!int.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)) return false;

@@ -1,3 +1,5 @@
+using System.Threading.RateLimiting;
+
 namespace Swim.Node.Hosting;
 
 /// <summary>Limits the number of concurrent <c>WatchWorkflow</c> streams on a node. This class is thread-safe.</summary>
@@ -6,26 +8,14 @@ internal sealed class WatchLimiter
     /// <summary>The maximum number of concurrent watches.</summary>
     public const int Max = 1_000;
 
-    private int _count;
+    private readonly ConcurrencyLimiter _permits = CreateLimiter();
 
     /// <summary>The number of active watches.</summary>
-    public int Count => Math.Min(Max, Volatile.Read(ref _count));
+    public int Count => Max - (int)_permits.GetStatistics()!.CurrentAvailablePermits;
 
     /// <summary>Returns a permit that is released when it is disposed, or null if the limit has been reached.</summary>
-    public IDisposable? TryAcquire()
-    {
-        if (Interlocked.Increment(ref _count) <= Max) return new WatchPermit(this);
-        Interlocked.Decrement(ref _count);
-        return null;
-    }
+    public IDisposable? TryAcquire() => _permits.AttemptAcquire() is { IsAcquired: true } permit ? permit : null;
 
-    private sealed class WatchPermit(WatchLimiter limiter) : IDisposable
-    {
-        private int _isDisposed;
-
-        public void Dispose()
-        {
-            if (Interlocked.Exchange(ref _isDisposed, 1) == 0) Interlocked.Decrement(ref limiter._count);
-        }
-    }
+    // Without a queue, the limiter has nothing to dispose.
+    private static ConcurrencyLimiter CreateLimiter() => new(new() { PermitLimit = Max });
 }

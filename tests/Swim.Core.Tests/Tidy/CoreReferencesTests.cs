@@ -23,7 +23,8 @@ public sealed class CoreReferencesTests
         Assert.Contains(Project().Descendants("AdditionalFiles"), static file => (string?)file.Attribute("Include") == "BannedSymbols.txt");
         Assert.Contains(Project().Descendants("PackageReference"), static package => (string?)package.Attribute("Include") == "Microsoft.CodeAnalysis.BannedApiAnalyzers");
         Assert.DoesNotContain("RS0030", Repository.Read(".editorconfig") + Repository.Read("Directory.Build.props") + Project(), StringComparison.Ordinal);
-        Assert.Equal([], Repository.Files("src/Swim.Core", ".cs").Where(static file => Repository.Read(file).Contains("RS0030", StringComparison.Ordinal)));
+        Assert.Equal([], Repository.Files("src/Swim.Core", ".cs").Concat(Repository.Files("src/Shared", ".cs"))
+            .Where(static file => Repository.Read(file).Contains("RS0030", StringComparison.Ordinal)));
     }
 
     private static XDocument Project() => XDocument.Parse(Repository.Read("src/Swim.Core/Swim.Core.csproj"));

@@ -29,7 +29,7 @@ internal sealed class Layers(string project, string[] order, bool hasProtos = fa
         typeof(Layers).Assembly.GetName().Name,
         [
             CSharpSyntaxTree.ParseText(GlobalUsingsOf(project)),
-            .. Repository.Files(project, ".cs").Select(static file => CSharpSyntaxTree.ParseText(Repository.Read(file), path: file)),
+            .. SourcesOf(project).Select(static file => CSharpSyntaxTree.ParseText(Repository.Read(file), path: file)),
         ],
         ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
             .Where(static path => path != typeof(Layers).Assembly.Location)
@@ -71,10 +71,17 @@ internal sealed class Layers(string project, string[] order, bool hasProtos = fa
         from place in type.DeclaringSyntaxReferences
         select place.SyntaxTree.FilePath;
 
+    private static XDocument SettingsOf(string project) => XDocument.Parse(Repository.Read(Repository.Files(project, ".csproj").Single()));
+
+    // The shared files are in no layer, so every layer may use them, and they may use none.
+    private static IEnumerable<string> SourcesOf(string project) => Repository.Files(project, ".cs").Concat(
+        SettingsOf(project).Descendants("Compile").Any(static item => (string?)item.Attribute("Include") == "../Shared/*.cs")
+            ? Repository.Files("src/Shared", ".cs")
+            : []);
+
     private static string GlobalUsingsOf(string project)
     {
-        var settings = XDocument.Parse(Repository.Read(Repository.Files(project, ".csproj").Single()));
-        var removed = settings.Descendants("Using").SelectMany(static one => one.Attribute("Remove")?.Value.Split(';') ?? []);
+        var removed = SettingsOf(project).Descendants("Using").SelectMany(static one => one.Attribute("Remove")?.Value.Split(';') ?? []);
         return string.Concat(ImplicitUsings.Except(removed).Select(static name => $"global using {name};"));
     }
 

@@ -1,3 +1,5 @@
+using Swim.Client.Syntax;
+
 namespace Swim.Client.Hosting.Settings;
 
 /// <summary>Finds the setting that the author of a misspelled or misplaced configuration key probably meant.</summary>
@@ -14,26 +16,8 @@ internal static class SettingSuggestion
 
     private static string? Within(int editsMax, string key, IEnumerable<string> paths)
     {
-        var nearest = paths.Select(path => (Path: path, Edits: EditsBetween(key, path[(path.LastIndexOf(':') + 1)..])))
+        var nearest = paths.Select(path => (Path: path, Edits: EditDistance.Between(key, path[(path.LastIndexOf(':') + 1)..])))
             .Where(candidate => candidate.Edits <= editsMax).OrderBy(static candidate => candidate.Edits).FirstOrDefault();
         return nearest.Path is null ? null : $"Did you mean {nearest.Path}?";
-    }
-
-    // The Levenshtein distance, ignoring case.
-    private static int EditsBetween(string first, string second)
-    {
-        var row = Enumerable.Range(0, second.Length + 1).ToArray();
-        foreach (var letter in first)
-        {
-            var diagonal = row[0]++;
-            for (var index = 1; index < row.Length; index++)
-            {
-                var substituted = diagonal + (char.ToUpperInvariant(letter) == char.ToUpperInvariant(second[index - 1]) ? 0 : 1);
-                diagonal = row[index];
-                row[index] = Math.Min(substituted, Math.Min(row[index], row[index - 1]) + 1);
-            }
-        }
-
-        return row[^1];
     }
 }

@@ -27,7 +27,7 @@ public static class NearestName
             // The name is incomplete rather than misspelled, such as "timeout" for "timeout_ms".
             if (wrong.Length >= PrefixMin && candidate.StartsWith(wrong, StringComparison.OrdinalIgnoreCase)) return candidate;
             if (Math.Abs(candidate.Length - wrong.Length) >= bestDistance) continue;
-            var distance = Distance(wrong, candidate);
+            var distance = EditDistance.Between(wrong, candidate);
             if (distance < bestDistance) (best, bestDistance) = (candidate, distance);
         }
         return best;
@@ -46,23 +46,5 @@ public static class NearestName
     {
         var start = message.LastIndexOf(Opening, StringComparison.Ordinal);
         return start >= 0 && message.EndsWith(Closing, StringComparison.Ordinal) ? message[(start + Opening.Length)..^Closing.Length] : "";
-    }
-
-    private static int Distance(string a, string b)
-    {
-        var row = new int[b.Length + 1];
-        for (var j = 0; j <= b.Length; j++) row[j] = j;
-        for (var i = 1; i <= a.Length; i++)
-        {
-            var diagonal = row[0];
-            row[0] = i;
-            for (var j = 1; j <= b.Length; j++)
-            {
-                var substituted = diagonal + (char.ToLowerInvariant(a[i - 1]) == char.ToLowerInvariant(b[j - 1]) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.Min(substituted, Math.Min(row[j], row[j - 1]) + 1);
-            }
-        }
-        return row[b.Length];
     }
 }
