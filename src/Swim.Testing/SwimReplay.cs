@@ -5,7 +5,7 @@ using Swim.Client.Handlers.Lookup;
 using Swim.Client.Workflows.Journals;
 using Swim.Client.Workflows.Replay;
 using Swim.Client.Workflows.Serving;
-using Swim.Core.Workflows.Documents;
+using Swim.Node.Documents;
 using Swim.Testing.Replay;
 using Kind = Swim.V1.DecisionCommand.Types.Kind;
 
@@ -136,7 +136,7 @@ public sealed class SwimReplay
         ArgumentException.ThrowIfNullOrEmpty(path);
         if (new FileInfo(path).Length > FileBytesMax) throw new InvalidDataException($"{path} is larger than any journal.");
         var bytes = await File.ReadAllBytesAsync(path, cancel).ConfigureAwait(false);
-        var text = TextDecoding.Decode(bytes, out var error) ?? throw new InvalidDataException($"{path} {error}.");
+        var text = TextDecoding.Decode(bytes, bytes.Length, out var error) ?? throw new InvalidDataException($"{path} {error}.");
         var journal = JournalText.Read(text, path);
         if (journal.Decisions.Count == 0 && string.IsNullOrEmpty(journal.Pending?.ArgumentsJson))
             return [new(journal.Run, NotChecked, $"{path} has nothing to replay. Write it again once the run has begun.")];

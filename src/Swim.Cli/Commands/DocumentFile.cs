@@ -75,7 +75,7 @@ internal sealed class DocumentFile
     };
 
     /// <summary>Reads a text file.</summary>
-    /// <exception cref="BadInputException">The file can't be read, is too large, or has an encoding that can't be detected.</exception>
+    /// <exception cref="BadInputException">The file can't be read, is too large, or isn't valid Unicode text.</exception>
     internal static async Task<string> ReadFileAsync(string path, CancellationToken cancel)
     {
         try
@@ -102,7 +102,7 @@ internal sealed class DocumentFile
                 throw new BadInputException($"{name} exceeds the size limit of {BytesMax} bytes. Split it.");
         }
 
-        return TextDecoding.Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length), out var error)
+        return TextDecoding.Decode(bytes.GetBuffer(), (int)bytes.Length, out var error)
             ?? throw new BadInputException($"{name} {error}.");
     }
 }

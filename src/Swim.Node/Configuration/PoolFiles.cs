@@ -47,7 +47,7 @@ internal sealed class PoolFiles
             var bytes = new byte[BytesMax + 1];
             var length = file.CanSeek ? file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false) : bytes.Length;
             problem = $"must be a regular file of at most {BytesMax} bytes";
-            return length > BytesMax ? null : TextDecoding.Decode(bytes.AsSpan(0, length), out problem);
+            return length > BytesMax ? null : TextDecoding.Decode(bytes, length, out problem);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

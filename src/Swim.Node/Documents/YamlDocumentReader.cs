@@ -28,7 +28,7 @@ public static class YamlDocumentReader
     public static DocumentReading Read(ReadOnlySpan<byte> utf8)
     {
         if (utf8.Length > DocumentLimits.YamlBytesMax) return TooLarge(utf8.Length);
-        if (!Utf8.IsValid(utf8)) return ErrorAt(utf8, TextDecoding.FirstInvalid(utf8), "This is not UTF-8: save the document as UTF-8.");
+        if (!Utf8.IsValid(utf8)) return ErrorAt(utf8, Utf8Position.FirstInvalid(utf8), "This is not UTF-8: save the document as UTF-8.");
         if (utf8.StartsWith("\uFEFF"u8)) utf8 = utf8[3..];
         // YamlDotNet treats a null character as the end of the text.
         if (utf8.IndexOf((byte)0) is >= 0 and var zero)
@@ -51,7 +51,7 @@ public static class YamlDocumentReader
 
     private static DocumentReading ErrorAt(ReadOnlySpan<byte> utf8, int offset, string message)
     {
-        var (line, column) = TextDecoding.PlaceOf(utf8, offset);
+        var (line, column) = Utf8Position.PlaceOf(utf8, offset);
         return new DocumentReading(new DocumentError(DocumentErrorCode.InvalidArgument, message, line, column, "$"));
     }
 

@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
 using Swim.Core.Workflows.Documents;
 using Swim.Node.Calls;
+using Swim.Node.Documents;
 
 namespace Swim.Node.Http;
 
@@ -135,7 +136,7 @@ internal static class RequestBody
         }
 
         transfer?.EndWait(0);
-        return TextDecoding.Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length), out var problem)
+        return TextDecoding.Decode(bytes.GetBuffer(), (int)bytes.Length, out var problem)
             ?? throw ApiErrors.Invalid($"The body {problem}.");
     }
 

@@ -1,8 +1,8 @@
 using System.Text;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
+using Swim.Node.Documents;
 using Swim.Node.Platform;
 
 namespace Swim.Node.Secrets;
@@ -124,7 +124,6 @@ internal sealed class SecretStore(string? source)
     private static string? TrimTrailingLines(string text) => string.IsNullOrWhiteSpace(text) ? null
         : text.IndexOfAny(['\r', '\n'], text.TrimEnd().Length) is >= 0 and var end ? text[..end] : text;
 
-    // The file is decoded and trimmed, because editors add a final line break, and some write UTF-16.
     private static string? Read(string file, out string reason)
     {
         try
@@ -133,7 +132,10 @@ internal sealed class SecretStore(string? source)
             var bytes = new byte[BytesMax + 1];
             var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
             reason = $"its file must have 1 to {BytesMax} bytes of Unicode text";
-            return length <= BytesMax ? TrimTrailingLines(TextDecoding.Decode(bytes.AsSpan(0, length), out _) ?? "") : null;
+            if (length > BytesMax) return null;
+            if (TextDecoding.Decode(bytes, length, out var error) is { } text) return TrimTrailingLines(text);
+            reason = $"its file {error}";
+            return null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using System.Text.Unicode;
 using Swim.Core.Contract;
 using Swim.Core.Workflows.Documents;
+using Swim.Node.Documents;
 using Swim.Node.Secrets;
 
 namespace Swim.Node.Workers;
@@ -43,7 +44,7 @@ internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask
         Write(result, "stdout", _output);
         Write(result, "stderr", _error);
         if (!IsJson) return null;
-        if (TextDecoding.Decode(_output.GetBuffer().AsSpan(0, (int)_output.Length), out var problem) is not { } text)
+        if (TextDecoding.Decode(_output.GetBuffer(), (int)_output.Length, out var problem) is not { } text)
             return $"It {problem}.";
         var reading = JsonDocumentReader.Read(Encoding.UTF8.GetBytes(text));
         result["json"] = reading.Root?.ToJsonNode();

@@ -38,7 +38,7 @@ public sealed class InputOptionTests : IAsyncLifetime
     {
         var encoding = Encoding.GetEncoding(name);
         var document = Write("w.yaml", [.. encoding.GetPreamble(), .. encoding.GetBytes("name: Größe\r\n")]);
-        var input = Write("i.json", encoding.GetBytes("\"Größe\""));
+        var input = Write("i.json", [.. encoding.GetPreamble(), .. encoding.GetBytes("\"Größe\"")]);
         Assert.Equal((0, ""), await SubmitAsync("@" + input, document));
         var request = Assert.Single(_node.Answers.Submitted);
         Assert.Equal(("name: Größe\r\n", "\"Größe\""), (request.Document, request.InputJson));
@@ -60,7 +60,7 @@ public sealed class InputOptionTests : IAsyncLifetime
     [InlineData("@FOLDER/none.json", "none.json cannot be read: there is no such file.")]
     [InlineData("@FOLDER", "cannot be read: it is a directory")]
     [InlineData("@FOLDER/orders.csv", "orders.csv:1:1: This is not JSON")]
-    [InlineData("@FOLDER/old.json", "old.json is not UTF-8 at byte 3 but probably Windows-1252 (\"ANSI\"), where line 1 has 'Größe'")]
+    [InlineData("@FOLDER/old.json", "old.json is not UTF-8 at line 1, column 4: save it as UTF-8")]
     [InlineData("@FOLDER/bad.yaml", "bad.yaml:2:1: This is not YAML: the indentation contains a tab")]
     [InlineData("@-", "Standard input cannot be both")]
     public async Task What_cannot_be_read_is_told_with_what_to_do(string given, string says)

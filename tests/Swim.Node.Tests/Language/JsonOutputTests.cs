@@ -32,6 +32,7 @@ public sealed class JsonOutputTests(TwoNodes nodes)
     [InlineData("{ \"a\": [1.50] }\r\n", "{\"a\":[1.5]}")]
     [InlineData("\uFEFF7\n", "7")]
     [InlineData("", "SHELL_OUTPUT_NOT_JSON")]
+    [InlineData("7\0", "SHELL_OUTPUT_NOT_JSON")]
     [InlineData("starting\n{}", "SHELL_OUTPUT_NOT_JSON")]
     [InlineData("{}\n{}\n", "SHELL_OUTPUT_NOT_JSON")]
     [Trait("Needs", "Linux")]

@@ -19,7 +19,7 @@ public static class JsonDocumentReader
         if (utf8.StartsWith("\uFEFF"u8)) utf8 = utf8[3..];
         var parser = new JsonTreeParser(utf8);
         if (!Utf8.IsValid(utf8))
-            return new DocumentReading(parser.ErrorAt(TextDecoding.FirstInvalid(utf8), "This is not UTF-8: save the document as UTF-8."));
+            return new DocumentReading(parser.ErrorAt(Utf8Position.FirstInvalid(utf8), "This is not UTF-8: save the document as UTF-8."));
         try
         {
             var root = parser.ReadDocument();

@@ -172,7 +172,7 @@ internal ref struct JsonTreeParser
     private (int Line, int Column) LocationOf(int offset)
     {
         if (offset < _countedOffset) (_countedOffset, _line, _column) = (0, 1, 1);
-        TextDecoding.AdvanceLocation(_utf8, _countedOffset, offset, ref _line, ref _column);
+        Utf8Position.AdvanceLocation(_utf8, _countedOffset, offset, ref _line, ref _column);
         _countedOffset = offset;
         return (_line, _column);
     }
