@@ -47,7 +47,7 @@ internal sealed class YamlTreeBuilder(IScanner scanner)
 
     public DocumentError SyntaxError(YamlException problem, string text)
     {
-        var (line, column, message) = new YamlErrorExplainer(text).Explain(problem, scanner.CurrentPosition);
+        var (line, column, message) = YamlSyntaxError.Describe(problem, scanner.CurrentPosition, text);
         return CreateError(line, column, DocumentErrorCode.InvalidArgument, message);
     }
 
@@ -63,7 +63,7 @@ internal sealed class YamlTreeBuilder(IScanner scanner)
 #pragma warning restore CA1031
         {
             var position = scanner.CurrentPosition;
-            throw new YamlException(position, position, "", problem);
+            throw new YamlException(position, position, "The brackets don't match", problem);
         }
     }
 
@@ -142,8 +142,9 @@ internal sealed class YamlTreeBuilder(IScanner scanner)
             Scalar { Style: ScalarStyle.Plain, Value: "" } => "The name before the colon is missing: write it.",
             Scalar name when !Utf16.IsWellFormed(name.Value) =>
                 "This name contains half of a surrogate pair: write the character itself.",
-            Scalar { Style: ScalarStyle.Plain } name when OddCharacter.IsSpace(name.Value[0]) || OddCharacter.IsSpace(name.Value[^1]) =>
-                $"A no-break space or the like (U+{(int)name.Value.First(OddCharacter.IsSpace):X4}) is part of this name: replace it with a normal space.",
+            Scalar { Style: ScalarStyle.Plain } name when IsUnusualSpace(name.Value[0]) || IsUnusualSpace(name.Value[^1]) =>
+                $"A no-break space or the like (U+{(int)name.Value.First(IsUnusualSpace):X4}) is part of this name: "
+                    + "replace it with a normal space.",
             Scalar name when !names.Add(name.Value) =>
                 $"The name '{DocumentPath.Shorten(name.Value)}' appears twice in this object: remove one.",
             _ => null,
@@ -152,6 +153,10 @@ internal sealed class YamlTreeBuilder(IScanner scanner)
         Fail(current, error);
         return null;
     }
+
+    // YAML doesn't treat these as white space, so indentation that was copied from a web page would silently become part of a name.
+    private static bool IsUnusualSpace(char unit) =>
+        unit is '\u00A0' or '\u1680' or (>= '\u2000' and <= '\u200D') or '\u202F' or '\u205F' or '\u2060' or '\u3000' or '\uFEFF';
 
     private static (int Line, int Column) PositionOf(ParsingEvent at) => ((int)at.Start.Line, (int)at.Start.Column);
 

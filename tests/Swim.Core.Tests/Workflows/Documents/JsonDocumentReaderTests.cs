@@ -55,40 +55,13 @@ public sealed class JsonDocumentReaderTests
     }
 
     [Theory]
-    [InlineData(" \n", "The document is empty")]
-    [InlineData("---\nname: x", "looks like YAML")]
-    [InlineData("tasks:\n  - id: a", "looks like YAML")]
-    [InlineData("{\"a\":[1,2,]}", "a comma before ']'")]
-    [InlineData("{\"a\":1,}", "a comma before '}'")]
-    [InlineData("{\"a\":1 // one\n}", "no comments")]
-    [InlineData("{ /* a */ }", "no comments")]
-    [InlineData("{a:1}", "Write \"a\"")]
-    [InlineData("{'a':1}", "Write \"a\"")]
-    [InlineData("[1, 'a']", "Write \" instead of '")]
-    [InlineData("[\u201Ca\u201D]", "typographic quote")]
-    [InlineData("{\u00A0\"a\":1}", "no-break space (U+00A0)")]
-    [InlineData("{\"zip\":01234}", "'01234' is not a number. Put it in quotes")]
-    [InlineData("[+49]", "'+49' is not a number")]
-    [InlineData("[0x10]", "'0x10' is not a number")]
-    [InlineData("[2024-01-01]", "'2024-01-01' is not a number")]
-    [InlineData("[True]", "Write true")]
-    [InlineData("[None]", "Write null")]
-    [InlineData("[$OUTPUT[a].x]", "Write \"$OUTPUT[a].x\"")]
-    [InlineData("[hello]", "Write \"hello\"")]
-    [InlineData("{\"a\":\"C:\\Users\"}", "Write \\\\ for a backslash")]
-    [InlineData("[\"a\nb\"]", "a line break")]
-    [InlineData("[\"a\tb\"]", "a tab")]
-    [InlineData("[1, \"abc]", "is not closed")]
-    [InlineData("{\"a\":\n[1, 2", "the '[' of line 2 is not closed")]
-    [InlineData("{\"a\" 1}", "a colon is missing")]
-    [InlineData("{\"a\":}", "a value is missing before '}'")]
-    [InlineData("[1,,2]", "a value is missing before ','")]
-    [InlineData("{\"a\":1 \"b\":2}", "a comma is missing")]
-    [InlineData("{\"a\":1;\"b\":2}", "a comma is missing")]
-    [InlineData("{\"a\":[1}", "'}' does not close the '['")]
-    [InlineData("{}{}", "the document ended before this")]
-    public void Bad_syntax_is_told_in_plain_words(string text, string says) =>
-        Assert.Contains(says, Read(text).Error!.Message, StringComparison.Ordinal);
+    [InlineData(" \n", "The document is empty.")]
+    [InlineData("{\"a\":1,}", "trailing comma at the end which is not supported in this mode.")]
+    [InlineData("[hello]", "This is not JSON: 'h' is an invalid start of a value.")]
+    [InlineData("[tru, \"a password\"]", "This is not JSON: Expected the literal 'true'.")]
+    [InlineData("[$OUTPUT[a].x]", "A reference must be in quotes, as in \"$OUTPUT[a]\".")]
+    public void A_syntax_error_has_only_the_reason(string text, string ending) =>
+        Assert.EndsWith(ending, Read(text).Error!.Message, StringComparison.Ordinal);
 
     [Fact]
     public void Lines_may_end_in_any_way()

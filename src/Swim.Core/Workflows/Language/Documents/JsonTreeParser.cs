@@ -68,8 +68,19 @@ internal ref struct JsonTreeParser
 
     public DocumentError SyntaxError(JsonException exception)
     {
-        var explainer = new JsonErrorExplainer(_utf8, (int)_reader.BytesConsumed, OffsetOf(exception));
-        return ErrorAt(explainer.ErrorOffset, explainer.Explain());
+        var offset = OffsetOf(exception);
+        if (_utf8.Trim(" \t\r\n"u8).IsEmpty) return ErrorAt(offset, "The document is empty.");
+        var hint = _utf8[offset..].StartsWith("$"u8) ? " A reference must be in quotes, as in \"$OUTPUT[a]\"." : "";
+        return ErrorAt(offset, $"This is not JSON: {ReasonOf(exception)}{hint}");
+    }
+
+    // Removes what the reader's message has besides the reason: its own zero-based position, advice for programmers, and, before
+    // "Expected the literal", a copy of the rest of the document.
+    private static string ReasonOf(JsonException exception)
+    {
+        var message = exception.Message;
+        var start = Math.Max(0, message.LastIndexOf("Expected the literal", StringComparison.Ordinal));
+        return message[start..].Split([" Change the reader options.", " LineNumber:"], 2, StringSplitOptions.None)[0];
     }
 
     private DocumentNode? ReadValue(int depth)
