@@ -27,7 +27,10 @@ public static class CommandLine
         terminal = terminal with { Out = new EscapingWriter(terminal.Out), Error = new EscapingWriter(terminal.Error) };
         var root = CreateRoot(terminal);
         var parsed = Parse(root, args);
-        var errors = UsageErrors.Find(parsed);
+        var errors = UsageErrors.Find(parsed).ToList();
+        // The environment doesn't matter to --help and --version, which have their own actions.
+        if (parsed.CommandResult.Command is var command && parsed.Action == command.Action)
+            errors.AddRange(EnvironmentCheck.FindErrors(terminal, startsNode: command.Name == NodeCommand.Name));
         if (errors.Count > 0)
         {
             foreach (var error in errors.Select(TokenMask.Apply))
@@ -136,7 +139,7 @@ public static class CommandLine
     // Rewrites a switch such as --wait=yes to --wait=true. The parser accepts only true and false, and would treat "yes" as an argument.
     private static string NormalizeSwitch(string argument, CommandResult command) =>
         argument.Split('=', 2) is [var name, var value] && HasSwitch(command, name)
-        && SettingText.TryReadSwitch(SettingText.Clean(value), out var isOn)
+        && SettingText.TryReadSwitch(value.Trim(), out var isOn)
             ? $"{name}={(isOn ? "true" : "false")}"
             : argument;
 

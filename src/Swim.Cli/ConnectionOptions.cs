@@ -152,7 +152,8 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
     /// <exception cref="BadInputException">An address is invalid, or the list is empty.</exception>
     public static IReadOnlyList<ServerAddress> ParseServers(string source, string text)
     {
-        if (ServerAddress.TryParseList(SettingText.Clean(text), out var servers, out var invalidAddress)) return servers;
+        if (QuotedText.IsQuoted(text)) throw new BadInputException($"{source} {QuotedText.Error}");
+        if (ServerAddress.TryParseList(text, out var servers, out var invalidAddress)) return servers;
         if (string.IsNullOrWhiteSpace(text))
             throw new BadInputException($"{source} is empty: write HOST or HOST:PORT. Separate multiple addresses with commas.");
         throw new BadInputException(invalidAddress.StartsWith("https:", StringComparison.OrdinalIgnoreCase)

@@ -21,9 +21,10 @@ using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
 using var quit = PosixSignalRegistration.Create(PosixSignal.SIGQUIT, Stop);
 using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
 StandardWriters.Prepare();
-var variables = EnvironmentVariables.CreateReader(Environment.GetEnvironmentVariables());
+Func<string, string?> variables = Environment.GetEnvironmentVariable;
 var terminal = new Terminal(Console.OpenStandardInput, Console.Out, Console.Error, variables)
 {
+    VariableNames = Environment.GetEnvironmentVariables().Keys.Cast<string>(),
     OutScreen = Console.IsOutputRedirected ? null : Screen.Detect(GetWindowSize, variables),
     ErrorScreen = Console.IsErrorRedirected ? null : Screen.Detect(GetWindowSize, variables),
     OutClosed = ClosedPipeDetector.StartWatching,

@@ -10,6 +10,9 @@ namespace Swim.Cli;
 /// <param name="Environment">Returns the value of an environment variable, or null if it isn't set.</param>
 public sealed record Terminal(Func<Stream> In, TextWriter Out, TextWriter Error, Func<string, string?> Environment)
 {
+    /// <summary>The names of all environment variables that are set.</summary>
+    public IEnumerable<string> VariableNames { get; init; } = [];
+
     /// <summary>The capabilities of the terminal behind <see cref="Out"/>, or null if it is redirected to a file or a pipe.</summary>
     public Screen? OutScreen { get; init; }
 

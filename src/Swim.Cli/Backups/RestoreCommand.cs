@@ -76,8 +76,10 @@ internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
     {
         if (parsed.GetValue(_data) is not { } data || parsed.GetValue(_cluster) is not { } cluster)
             throw new BadInputException("Give --data DIR and --cluster NAME for the new cluster, or --check to check the file only.");
-        // The values are cleaned in the same way as in `swim node`, which would otherwise arrive at different names.
-        var node = new NodeOptions { DataDirectory = SettingText.Clean(data), Cluster = SettingText.Clean(cluster) };
+        // The values are read in the same way as in `swim node`, which would otherwise arrive at different names.
+        if (QuotedText.IsQuoted(data)) throw new BadInputException($"--data {QuotedText.Error}");
+        if (QuotedText.IsQuoted(cluster)) throw new BadInputException($"--cluster {QuotedText.Error}");
+        var node = new NodeOptions { DataDirectory = data.Trim(), Cluster = cluster.Trim() };
         return node.Validate().FirstOrDefault() is { } error ? throw new BadInputException(error) : node;
     }
 

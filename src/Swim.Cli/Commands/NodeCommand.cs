@@ -17,13 +17,15 @@ namespace Swim.Cli.Commands;
 /// </summary>
 internal static class NodeCommand
 {
+    public const string Name = "node";
+
     // The node warns if it hasn't joined after ten seconds.
     private const int PollsBeforeWarning = 200;
     private static readonly TimeSpan ReadyPollInterval = TimeSpan.FromMilliseconds(50);
 
     public static Command Create(Terminal terminal)
     {
-        var command = new Command("node", "Runs a node until Ctrl-C or SIGTERM. Prints one line with its addresses when it is ready.");
+        var command = new Command(Name, "Runs a node until Ctrl-C or SIGTERM. Prints one line with its addresses when it is ready.");
         var settings = NodeSettings.All.Select(setting => (Setting: setting, Option: CreateOption(setting))).ToList();
         foreach (var (_, option) in settings) command.Add(option);
         var idleAfterLeave = IdleAfterLeave.CreateOption();
@@ -57,7 +59,8 @@ internal static class NodeCommand
 
     private static async Task<int> RunAsync(Dictionary<string, string> values, bool mayIdle, Terminal terminal, CancellationToken cancel)
     {
-        var errors = new List<string>();
+        List<string> errors =
+            [.. values.Where(static flag => QuotedText.IsQuoted(flag.Value)).Select(static flag => $"{flag.Key} {QuotedText.Error}")];
         var options = NodeSettings.Read(values, terminal.Environment, errors);
         foreach (var message in errors) await terminal.Error.WriteLineAsync($"swim node: {TokenMask.Apply(message)}").ConfigureAwait(false);
         if (errors.Count > 0) return ExitCode.BadInput;

@@ -150,7 +150,7 @@ internal sealed class ComposeCommand(CommandRunner runner, Terminal terminal)
     }
 
     private static bool ReadTls(string text) =>
-        SettingText.TryReadSwitch(SettingText.Clean(text), out var isOn)
+        SettingText.TryReadSwitch(text.Trim(), out var isOn)
             ? isOn
             : throw new BadInputException($"--tls '{text}' must be on or off.");
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
+using Swim.Client;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
@@ -105,7 +106,8 @@ internal sealed class TokenCommand(CommandRunner runner, ConnectionOptions conne
 
     private string ParseGrants(string text)
     {
-        var grants = Grants.Read(SettingText.Clean(text), out var error) ?? throw new BadInputException($"--may: {error}");
+        if (QuotedText.IsQuoted(text)) throw new BadInputException($"--may {QuotedText.Error}");
+        var grants = Grants.Read(text.Trim(), out var error) ?? throw new BadInputException($"--may: {error}");
         if (grants.Role != Role.Admin && grants.MayUse(ToolCatalog.Shell))
             terminal.Error.WriteLine("swim: shell:exec is equivalent to admin: its programs can read the cluster's keys");
         return ValidateText("--may", grants.ToString());

@@ -68,7 +68,7 @@ public static class SwimWorkerRegistration
     private static void UseConnectionString(SwimClientOptions options, IServiceProvider services)
     {
         var text = services.GetService<IConfiguration>()?.GetConnectionString(Name);
-        if (!string.IsNullOrWhiteSpace(text)) options.Servers = Parse(text.Trim().Trim('"', '\''), $"The connection string '{Name}'");
+        if (!string.IsNullOrWhiteSpace(text)) options.Servers = Parse(text, $"The connection string '{Name}'");
     }
 
     private static void UseNodeOfPool(SwimClientOptions options)
@@ -79,6 +79,10 @@ public static class SwimWorkerRegistration
     private static IReadOnlyList<ServerAddress> Parse(string text, string source) =>
         ServerAddress.TryParseList(text, out var addresses, out var invalid)
         ? addresses
-        : throw new OptionsValidationException(
-            Name, typeof(SwimClientOptions), [$"{source} has '{invalid}', which is not an address: write HOST or HOST:PORT."]);
+        : throw new OptionsValidationException(Name, typeof(SwimClientOptions),
+        [
+            QuotedText.IsQuoted(invalid)
+                ? $"{source} {QuotedText.Error}"
+                : $"{source} has '{invalid}', which is not an address: write HOST or HOST:PORT.",
+        ]);
 }

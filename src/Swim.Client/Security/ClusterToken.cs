@@ -54,9 +54,8 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
     public static bool TryParseId(string text, out ulong id) =>
         ulong.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out id) && text.Length == 2 * sizeof(ulong);
 
-    /// <summary>Removes the quotes, white space and byte order marks that email, editors and terminals add.</summary>
-    public static string Clean(string text) =>
-        string.Concat(text.Where(static character => !char.IsWhiteSpace(character) && character is not ('"' or '\'' or '\uFEFF')));
+    /// <summary>Removes white space, such as the line breaks that email and terminals add.</summary>
+    public static string Clean(string text) => string.Concat(text.Where(static character => !char.IsWhiteSpace(character)));
 
     /// <summary>
     /// Returns null if the text is a token with this prefix. Otherwise, returns an error text that continues a sentence. The error never
@@ -68,6 +67,9 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
         { Prefix: JoinPrefix } => "is a join token, which is for 'swim node --join': ask for one of 'swim token user'.",
         { Prefix: SessionPrefix } => "is the cookie of a browser session: use a token from 'swim token'.",
         { } => "is a user token: ask for one of 'swim token join'.",
+        _ when QuotedText.IsQuoted(text) => QuotedText.Error,
+        _ when text.AsSpan().IndexOfAnyExceptInRange(' ', '~') is >= 0 and var at =>
+            $"is not a token, because it contains U+{(int)text[at]:X4}. If it comes from a file, save that as plain ASCII text.",
         _ when text.StartsWith(prefix, StringComparison.Ordinal) => "is cut off or mistyped: copy the whole token again.",
         _ => $"is not a token: one begins with {prefix}.",
     };

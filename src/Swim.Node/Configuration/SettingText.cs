@@ -5,33 +5,19 @@ namespace Swim.Node.Configuration;
 /// <summary>Provides methods that parse setting values from command lines and environment variables.</summary>
 public static class SettingText
 {
-    private static readonly string[] Quotes = ["\"\"", "''", "“”", "„“", "„”", "‘’", "‚‘", "«»"];
-
-    /// <summary>
-    /// Removes surrounding white space and enclosing quotation marks from a value, and any <c>#</c> comment after the closing quotation
-    /// mark.
-    /// </summary>
+    /// <summary>Removes the white space around a value.</summary>
     /// <param name="text">The raw value.</param>
-    /// <returns>The cleaned value.</returns>
-    public static string Clean(string text)
-    {
-        text = text.Trim();
-        foreach (var pair in Quotes.Where(pair => text.Length > 1 && text[0] == pair[0]))
-        {
-            if (text.IndexOf(pair[1], 1) is > 0 and var end && text[(end + 1)..].TrimStart() is "" or ['#', ..]) return text[1..end].Trim();
-        }
+    /// <returns>The trimmed value.</returns>
+    public static string Clean(string text) => text.Trim();
 
-        return text;
-    }
-
-    /// <summary>Reads an environment variable, and applies <see cref="Clean"/> to its value.</summary>
+    /// <summary>Reads an environment variable, without the white space around its value.</summary>
     /// <param name="environment">
     /// A callback that returns the value of an environment variable, or <see langword="null"/> if the variable isn't set.
     /// </param>
     /// <param name="name">The name of the variable.</param>
     /// <returns>The value, or <see langword="null"/> if the variable is empty or isn't set.</returns>
     public static string? Variable(Func<string, string?> environment, string name) =>
-        environment(name) is { } text && Clean(text) is { Length: > 0 } value ? value : null;
+        environment(name)?.Trim() is { Length: > 0 } value ? value : null;
 
     /// <summary>Tries to parse a Boolean value, ignoring case.</summary>
     /// <param name="text">The string to parse: true, yes, on, 1, t or y, or else false, no, off, 0, f or n.</param>

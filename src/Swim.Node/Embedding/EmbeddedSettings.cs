@@ -41,6 +41,7 @@ internal static class EmbeddedSettings
             var (source, text) = Sources(setting, codeOptions, configuration).FirstOrDefault(static entry => entry.Text is not null);
             isAddressConfigured |= text is not null && setting.Name is "grpc-port" or "http-port" or "udp-port" or "bind" or "advertise";
             if (text is null) options = DeriveFromGrpcPort(setting, options);
+            else if (QuotedText.IsQuoted(text)) errors.Add($"{source} {QuotedText.Error}");
             else if (setting.Apply(options, text, out var error) is { } applied) options = applied;
             else errors.Add($"{source} '{text}' {error}");
         }
@@ -89,7 +90,7 @@ internal static class EmbeddedSettings
 
     private static (string, string?) ReadFromSection(IConfigurationSection section)
     {
-        var text = SettingText.Clean(section.Value ?? string.Join(',', section.GetChildren().Select(static item => item.Value)));
+        var text = (section.Value ?? string.Join(',', section.GetChildren().Select(static item => item.Value))).Trim();
         return (section.Path, text.Length == 0 ? null : text);
     }
 

@@ -1,3 +1,4 @@
+using Swim.Client;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
@@ -102,12 +103,8 @@ internal static class ScheduleMapping
         : view.Progress.Run != default ? new LastRun(view.Progress.Run, view.Progress.TickMs, view.Progress.Run)
         : null;
 
-    private static (string Dialect, string Expression) Split(string text)
-    {
-        // Values from configuration files often keep their quotes or a byte order mark. Neither can be part of an expression.
-        text = text.TrimStart('\uFEFF').Replace('"', ' ').Replace('\'', ' ');
-        return ScheduleSyntax.Split(string.Join(' ', text.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries)));
-    }
+    private static (string Dialect, string Expression) Split(string text) =>
+        ScheduleSyntax.Split(string.Join(' ', text.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries)));
 
     // A stored schedule keeps its expression, so that its other settings can change and its application can save it again.
     private static string RequireUnambiguous(string cron, string? storedCron) =>
@@ -118,6 +115,7 @@ internal static class ScheduleMapping
     private static string CronOf(string text, NamedZone zone, long nowMs)
     {
         var (dialect, cron) = Split(text);
+        if (QuotedText.IsQuoted(cron)) throw ApiErrors.Invalid($"cron {QuotedText.Error}");
         if (cron.Length is 0 or > CronLengthMax)
             throw ApiErrors.Invalid($"cron must have 1 to {CronLengthMax} characters, such as \"0 2 * * *\".");
         if (ScheduleSyntax.IsNever(cron)) return ScheduleSyntax.Never;

@@ -2,9 +2,11 @@
 
 import asyncio
 import os
+import tempfile
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
+from pathlib import Path
 from typing import Any
 from unittest import mock
 
@@ -110,6 +112,19 @@ class ClientTests(unittest.TestCase):
             with self.subTest(name), self.assertRaises((SwimError, ValueError)) as raised:
                 Swim(**{name: secret})
             self.assertNotIn("secret", str(raised.exception))
+
+    def test_quoted_settings_are_rejected(self) -> None:
+        with self.assertRaisesRegex(SwimError, "quotation mark"):
+            Swim(token='"swimu_A"')
+        with self.assertRaisesRegex(ValueError, "quotation mark"):
+            Swim("'127.0.0.1:1'")
+
+    def test_a_token_file_is_read_as_utf8(self) -> None:
+        path = Path(self.enterContext(tempfile.TemporaryDirectory()), "token")
+        for encoding, error in [("utf-8-sig", "is a join token"), ("utf-16", r"U\+FFFD.*UTF-16"), ("utf-16-le", r"U\+0000.*UTF-16")]:
+            path.write_text("swimj_A\n", encoding)
+            with self.subTest(encoding), self.assertRaisesRegex(SwimError, error):
+                Swim(token_file=path)
 
     def test_malformed_certificates_are_rejected(self) -> None:
         for data in [b"", b"\x30", b"\x30\x80\0\0", b"\x30\x84\xff\xff\xff\xff", b"\x30\x06\x30\0\x30\0\x03\0", b"\x30\0\x30\0"]:

@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { handler, Swim } from '../dist/index.js';
 import { parseAddresses } from '../dist/transport/address.js';
@@ -33,13 +36,29 @@ test('an error never quotes a token', () => {
   }
 });
 
+test('quoted settings are rejected', () => {
+  assert.throws(() => new Swim({ token: '"swimu_A"' }), /quotation mark/);
+  assert.throws(() => new Swim({ servers: "'127.0.0.1:1'", token: '' }), /quotation mark/);
+});
+
+test('a token file is read as UTF-8', (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'swim-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const tokenFile = join(folder, 'token');
+  const cases = [['\ufeff', 'utf8', /is a join token/], ['\ufeff', 'utf16le', /U\+FFFD.*UTF-16/], ['', 'utf16le', /U\+0000.*UTF-16/]];
+  for (const [mark, encoding, error] of cases) {
+    writeFileSync(tokenFile, `${mark}swimj_A\r\n`, encoding);
+    assert.throws(() => new Swim({ tokenFile }), error);
+  }
+});
+
 test('durations are milliseconds or have units', () => {
   assert.deepEqual([0.2, '1.1s', '1h 30m', '2d', '5ms'].map((each) => toMilliseconds(each, 'x')), [1, 1_100, 5_400_000, 172_800_000, 5]);
   for (const invalid of [-1, NaN, Infinity, '', '5', '5 months', null]) assert.throws(() => toMilliseconds(invalid, 'x'), TypeError);
 });
 
 test('addresses have the formats of the .NET client', () => {
-  assert.deepEqual(parseAddresses('"a [::1]:5, http://b_1:80/,"', 'x').map(({ text }) => text), ['a:7400', '[::1]:5', 'b_1:80']);
+  assert.deepEqual(parseAddresses('a [::1]:5, http://b_1:80/,', 'x').map(({ text }) => text), ['a:7400', '[::1]:5', 'b_1:80']);
   for (const invalid of [',', '::1', 'a:0', 'a:65536', 'a/b', 'https://a']) assert.throws(() => parseAddresses(invalid, 'x'), TypeError);
 });
 

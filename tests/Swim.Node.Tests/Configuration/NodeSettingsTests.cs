@@ -11,17 +11,15 @@ public sealed class NodeSettingsTests
     [Theory]
     [InlineData("")]
     [InlineData(" ")]
-    [InlineData("\"\"")]
-    [InlineData("''")]
     [InlineData("\r")]
     public void An_empty_variable_is_one_that_is_not_set(string value) =>
         Assert.Equal(new NodeOptions() with { Slots = 1 }, Read(name => name == "SWIM_SLOTS" ? "1" : value));
 
     [Fact]
-    public void Quotes_and_spaces_around_a_value_go()
+    public void Spaces_around_a_value_are_ignored()
     {
-        var options = Read(Of(("SWIM_ZONE", "\"eu-1\""), ("SWIM_DATA", " './n1' "), ("SWIM_GRPC_PORT", "\u00A07410\r"), ("SWIM_NAME", "„n1“"), ("SWIM_TAGS", "size=15\""), ("SWIM_CLUSTER", "\"c\" # ours")));
-        Assert.Equal(("eu-1", "./n1", 7410, "n1", "size=15\"", "c"), (options.Zone, options.DataDirectory, options.GrpcPort, options.Name, options.Tags, options.Cluster));
+        var options = Read(Of(("SWIM_DATA", " ./n1 "), ("SWIM_GRPC_PORT", "\u00A07410\r"), ("SWIM_TAGS", "size=15\"")));
+        Assert.Equal(("./n1", 7410, "size=15\""), (options.DataDirectory, options.GrpcPort, options.Tags));
     }
 
     [Theory]
@@ -45,7 +43,6 @@ public sealed class NodeSettingsTests
     [InlineData("On", true)]
     [InlineData("TRUE", true)]
     [InlineData("1", true)]
-    [InlineData("\"true\"", true)]
     [InlineData("No", false)]
     [InlineData("off", false)]
     [InlineData("False", false)]

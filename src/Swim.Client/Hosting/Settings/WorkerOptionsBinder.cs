@@ -53,15 +53,16 @@ internal sealed class WorkerOptionsBinder(IConfiguration? configuration = null)
     private static void Apply(IConfigurationSection setting, ValueBinder bind, SwimWorkerOptions options)
     {
         var (text, trial) = (TextOf(setting), new SwimWorkerOptions());
-        if (bind(text, trial) is { } expected) options.SettingErrors.Add($"{setting.Path} ('{text}') must be {expected}.");
+        if (QuotedText.IsQuoted(text)) options.SettingErrors.Add($"{setting.Path} {QuotedText.Error}");
+        else if (bind(text, trial) is { } expected) options.SettingErrors.Add($"{setting.Path} ('{text}') must be {expected}.");
         else if (trial.Validate().FirstOrDefault() is { } error) options.SettingErrors.Add($"{setting.Path} is invalid. {error}");
         else bind(text, options);
     }
 
-    // A list can be an array or a string with commas. Values from environment files often keep their quotes.
+    // A list can be an array or a string with commas.
     private static string TextOf(IConfigurationSection setting) => string.IsNullOrWhiteSpace(setting.Value)
         ? string.Join(',', setting.SetChildren().Select(static item => item.Value))
-        : setting.Value.Trim().Trim('"', '\'');
+        : setting.Value.Trim();
 
     private static ValueBinder SlotsBinder(Action<SwimWorkerOptions, int> set) => (text, options) =>
     {

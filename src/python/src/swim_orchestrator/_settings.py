@@ -52,7 +52,9 @@ class Settings:
 
     def _parse(self, text: str, source: str) -> list[Address]:
         addresses = []
-        for item in re.findall(r"[^\s,\"']+", text):
+        for item in re.findall(r"[^\s,]+", text):
+            if item.startswith(('"', "'")):
+                raise ValueError(f"{source} has a quotation mark before an address. Remove the quotes.")
             if item.startswith(("swimu_", "swimj_")) and len(item) > 100:
                 raise ValueError(f"{source} has a token instead of an address. Use SWIM_TOKEN or 'token' for the token.")
             match = _ADDRESS.fullmatch(item)

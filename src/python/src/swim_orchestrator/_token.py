@@ -27,8 +27,13 @@ class Token:
 
 def parse_token(text: str, source: str) -> Token:
     """Parses a token without verifying its signature. The error never quotes the text, which is a secret."""
-    # Email, editors and terminals add quotes, white space and byte order marks.
-    text = re.sub("[\\s\"'\ufeff]", "", text)
+    # Email and terminals add line breaks.
+    text = "".join(text.split())
+    if text.startswith(('"', "'")):
+        raise SwimError("TOKEN_INVALID", f"{source} starts with a quotation mark. Remove the quotes around it.")
+    if found := re.search("[^!-~]", text):
+        advice = "If it comes from a file, save that as plain ASCII text, not as UTF-16."
+        raise SwimError("TOKEN_INVALID", f"{source} is not a token, because it contains U+{ord(found[0]):04X}. {advice}")
     if text.startswith(_JOIN_PREFIX):
         raise SwimError("TOKEN_INVALID", f"{source} is a join token, which is for nodes. Create a token with 'swim token user'.")
     if not text.startswith(_USER_PREFIX):
@@ -63,9 +68,7 @@ class TokenFile:
             with self._path.open("rb") as file:
                 data = file.read(_FILE_BYTES_MAX)
             if last is None or data != last[0]:
-                # Windows PowerShell redirects output as UTF-16.
-                text = data.decode("utf-16" if data.startswith(b"\xff\xfe") else "utf-8", "replace")
-                self._last = last = (data, parse_token(text, self._source))
+                self._last = last = (data, parse_token(data.decode("utf-8-sig", "replace"), self._source))
         except OSError as error:
             if last is None:
                 raise SwimError("TOKEN_INVALID", f"{self._source} cannot be read: {error}") from None

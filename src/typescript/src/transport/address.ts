@@ -14,13 +14,14 @@ const FORMAT = /^(?:http:\/\/)?(?:\[(?<v6>[^\]]+)\]|(?<name>[\p{L}\p{N}_.-]+))(?
 
 /** Parses a list of addresses, separated by commas or spaces. `source` names where the list comes from. */
 export function parseAddresses(list: string, source: string): Address[] {
-  const items = list.split(/[\s,"']+/).filter((item) => item !== '');
+  const items = list.split(/[\s,]+/).filter((item) => item !== '');
   if (items.length === 0) throw new TypeError(`${source} has no address. Specify at least one node, as HOST or HOST:PORT.`);
   return items.map((item) => parseAddress(item, source));
 }
 
 function parseAddress(item: string, source: string): Address {
   if (item.includes('swimu_')) throw new TypeError(`${source} contains a token instead of an address. Put the token in SWIM_TOKEN.`);
+  if (/^["']/.test(item)) throw new TypeError(`${source} has a quotation mark before an address. Remove the quotes.`);
   const { v6, name, port: digits } = FORMAT.exec(item)?.groups ?? {};
   const host = v6 !== undefined && isIPv6(v6) ? v6 : name;
   const port = Number(digits ?? DEFAULT_PORT);

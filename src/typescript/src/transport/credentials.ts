@@ -43,7 +43,7 @@ function watch(file: Source): () => Token {
   let last: { content: string; parsed: Token } | undefined;
   return () => {
     try {
-      const content = decode(readFileSync(file.value));
+      const content = readFileSync(file.value, 'utf8');
       if (content !== last?.content) last = { content, parsed: parseToken(content, source) };
       return last.parsed;
     } catch (error) {
@@ -51,9 +51,4 @@ function watch(file: Source): () => Token {
       throw error instanceof SwimError ? error : new SwimError(code, `${source} cannot be read: ${messageOf(error)}`, { cause: error });
     }
   };
-}
-
-// Windows PowerShell writes redirected output as UTF-16.
-function decode(bytes: Buffer): string {
-  return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8');
 }

@@ -28,8 +28,13 @@ const CHECKSUM_BYTES = 4;
 export function parseToken(raw: string, source: string): Token {
   const invalid = (problem: string) => new SwimError('TOKEN_INVALID', `${source} ${problem}`);
 
-  // Email, editors and terminals add quotes, line breaks and byte order marks.
-  const text = raw.replace(/[\s"']/g, '');
+  // Email and terminals add line breaks.
+  const text = raw.replace(/\s/g, '');
+  if (/^["']/.test(text)) throw invalid('starts with a quotation mark. Remove the quotes around it.');
+  const code = /[^!-~]/.exec(text)?.[0].charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
+  if (code !== undefined) {
+    throw invalid(`is not a token, because it contains U+${code}. If it comes from a file, save that as plain ASCII text, not as UTF-16.`);
+  }
   if (text.startsWith('swimj_')) throw invalid("is a join token, which is only for nodes. Create a token with 'swim token user'.");
   if (!text.startsWith(PREFIX)) throw invalid(`is not a token. A token begins with ${PREFIX}, and 'swim token user' creates one.`);
 
