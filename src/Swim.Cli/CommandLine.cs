@@ -19,7 +19,7 @@ namespace Swim.Cli;
 public static class CommandLine
 {
     // Response files are disabled, because Swim gives @ its own meaning in @latest and --input @FILE.
-    private static readonly ParserConfiguration Parser = new() { ResponseFileTokenReplacer = null };
+    internal static readonly ParserConfiguration Parser = new() { ResponseFileTokenReplacer = null };
 
     /// <summary>Parses the arguments, runs the selected command, and returns its <see cref="ExitCode"/>.</summary>
     public static async Task<int> RunAsync(IReadOnlyList<string> args, Terminal terminal, CancellationToken interrupted)

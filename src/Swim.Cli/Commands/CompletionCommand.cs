@@ -40,8 +40,8 @@ internal static class CompletionCommand
         command.Add(line);
         command.SetAction(parsed =>
         {
-            foreach (var completion in Completer.Complete(root, ShellWords.Split(parsed.GetRequiredValue(line))))
-                terminal.Out.WriteLine($"{completion.Word}\t{completion.Description}");
+            foreach (var (word, description) in Completer.Complete(root, parsed.GetRequiredValue(line)))
+                terminal.Out.WriteLine($"{word}\t{description}");
             return ExitCode.Ok;
         });
         return command;

@@ -1,95 +1,59 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
+using System.CommandLine.Parsing;
+using System.Text.RegularExpressions;
 
 namespace Swim.Cli.Completion;
 
-/// <summary>One suggestion for shell completion.</summary>
-/// <param name="Word">The text that replaces the partially typed word.</param>
-/// <param name="Description">A one-line description, which may be empty.</param>
-public readonly record struct CompletionCandidate(string Word, string Description);
-
-/// <summary>
-/// Computes shell completions for a partial <c>swim</c> command line: subcommands, options, and the known values of arguments and options.
-/// </summary>
-public static class Completer
+/// <summary>Computes shell completions for a partial <c>swim</c> command line, from System.CommandLine's parser and candidates.</summary>
+/// <remarks>
+/// <see cref="ParseResult.GetCompletions"/> would pick the wrong symbol: after a switch or a repeatable option, it offers only that
+/// option's values, and it throws for <c>--option=value</c>. It also offers options everywhere, so no shell would complete a file name.
+/// </remarks>
+internal static partial class Completer
 {
-    /// <summary>
-    /// Returns the candidates for the last of <paramref name="words"/>. The first word is the name of the executable. The result is empty
-    /// if the position accepts free text.
-    /// </summary>
-    public static IEnumerable<CompletionCandidate> Complete(RootCommand root, IReadOnlyList<string> words)
+    /// <summary>Returns the words that can replace the last word of the line, with a description. Free text has no candidates.</summary>
+    public static IEnumerable<(string Word, string Description)> Complete(RootCommand root, string line)
     {
-        var state = new ParserState(root);
-        foreach (var word in words.Skip(1).SkipLast(1)) state.Advance(word);
-        return state.CandidatesFor(words.Count > 1 ? words[^1] : "").DistinctBy(static candidate => candidate.Word);
+        var words = WhiteSpace().Split(QuotedPart().Replace(line.TrimStart(), "_"))[1..];
+        var (finished, word, prefix) = words is [.. var rest, var last] ? (rest, last, "") : ([], "", "");
+        if (word.Split('=', 2) is [['-', ..] option, var value]) (finished, word, prefix) = ([.. finished, option], value, option + "=");
+        word = word.TrimStart('"', '\'');
+
+        var parsed = root.Parse(finished, CommandLine.Parser);
+        var isOptionName = word.StartsWith('-') && !finished.Contains("--");
+        var symbol = OptionAwaitingValue(parsed) ?? (prefix.Length > 0 ? null : isOptionName ? parsed.CommandResult.Command : Next(parsed));
+        var comparison = isOptionName ? StringComparison.Ordinal : StringComparison.OrdinalIgnoreCase;
+        return (symbol?.GetCompletions(CompletionContext.Empty) ?? [])
+            .Where(item => item.Label.StartsWith(word, comparison) && (isOptionName || item.Label is not ['-' or '/', ..]))
+            .Select(item => (prefix + item.Label, WhiteSpace().Replace(item.Detail ?? "", " "))).Distinct();
     }
 
-    /// <summary>Tracks the position in the command tree after the words that have been typed completely.</summary>
-    private sealed class ParserState(Command root)
+    private static Symbol? OptionAwaitingValue(ParseResult parsed)
     {
-        private readonly List<Command> _path = [root];
-        private Option? _optionAwaitingValue;
-        private int _argumentCount;
-        private bool _isAfterDashes;
-
-        private Command Current => _path[^1];
-
-        // The current command's own options, and the options that it inherits from its ancestors.
-        private IEnumerable<Option> Options => Current.Options
-            .Concat(_path.SkipLast(1).SelectMany(static command => command.Options.Where(static option => option.Recursive)))
-            .Where(static option => !option.Hidden);
-
-        public void Advance(string word)
+        if (parsed.Tokens is not [.., { Type: TokenType.Option, Value: var name }]) return null;
+        for (var result = parsed.CommandResult; result is not null; result = result.Parent as CommandResult)
         {
-            if (_optionAwaitingValue is not null) _optionAwaitingValue = null;
-            else if (!_isAfterDashes && word == "--") _isAfterDashes = true;
-            else if (!_isAfterDashes && word.StartsWith('-'))
-                _optionAwaitingValue = Options.FirstOrDefault(option => Names(option).Contains(word) && TakesValue(option));
-            else if (_argumentCount == 0 && Current.Subcommands.FirstOrDefault(command => command.Name == word) is { } command)
-                _path.Add(command);
-            else _argumentCount++;
+            if (result.Command.Options.FirstOrDefault(option => option.Name == name || option.Aliases.Contains(name)) is { } found)
+                return found.Arity.MinimumNumberOfValues > 0 ? found : null;
         }
 
-        public IEnumerable<CompletionCandidate> CandidatesFor(string word)
-        {
-            if (_optionAwaitingValue is { } option) return Values(option, "", word);
-            if (!_isAfterDashes && word.StartsWith('-'))
-                return word.Contains('=', StringComparison.Ordinal) ? ValuesAfterEquals(word) : OptionNames(word);
-            return CommandNames(word).Concat(CurrentArgument() is { } argument ? Values(argument, "", word) : []);
-        }
-
-        // An argument that accepts several values takes all remaining words.
-        private Argument? CurrentArgument() => _argumentCount < Current.Arguments.Count
-            ? Current.Arguments[_argumentCount]
-            : Current.Arguments.LastOrDefault(static argument => argument.Arity.MaximumNumberOfValues > 1);
-
-        private IEnumerable<CompletionCandidate> OptionNames(string word) => Options
-            .SelectMany(static option => Names(option).Select(name => new CompletionCandidate(name, ToSingleLine(option.Description))))
-            .Where(candidate => candidate.Word.StartsWith(word, StringComparison.Ordinal))
-            .OrderBy(static candidate => candidate.Word, StringComparer.Ordinal);
-
-        private IEnumerable<CompletionCandidate> CommandNames(string word) => _argumentCount > 0 ? [] : Current.Subcommands
-            .Where(command => !command.Hidden && command.Name.StartsWith(word, StringComparison.Ordinal))
-            .Select(static command => new CompletionCandidate(command.Name, ToSingleLine(command.Description)));
-
-        private IEnumerable<CompletionCandidate> ValuesAfterEquals(string word)
-        {
-            var name = word[..word.IndexOf('=', StringComparison.Ordinal)];
-            return Options.FirstOrDefault(option => Names(option).Contains(name)) is { } option
-                ? Values(option, name + "=", word[(name.Length + 1)..])
-                : [];
-        }
-
-        private static IEnumerable<CompletionCandidate> Values(Symbol symbol, string prefix, string word) =>
-            symbol.GetCompletions(CompletionContext.Empty)
-            .Where(item => item.Label.StartsWith(word, StringComparison.OrdinalIgnoreCase))
-            .Select(item => new CompletionCandidate(prefix + item.Label, ToSingleLine(item.Detail)));
-
-        private static bool TakesValue(Option option) => option.Arity.MinimumNumberOfValues > 0;
-
-        private static IEnumerable<string> Names(Option option) =>
-            option.Aliases.Append(option.Name).Where(static name => name.StartsWith('-'));
-
-        private static string ToSingleLine(string? text) => (text ?? "").ReplaceLineEndings(" ").Replace('\t', ' ');
+        return null;
     }
+
+    // Returns the command if a subcommand can follow, or else its first argument that has room for a value.
+    private static Symbol? Next(ParseResult parsed) => parsed.CommandResult switch
+    {
+        _ when parsed.UnmatchedTokens.Count > 0 => null,
+        { Command.Subcommands.Count: > 0, Tokens: [] } result => result.Command,
+        var result => result.Command.Arguments.FirstOrDefault(
+            argument => (parsed.GetResult(argument)?.Tokens.Count ?? 0) < argument.Arity.MaximumNumberOfValues),
+    };
+
+    // The content of a finished quotation doesn't matter, but its spaces must not split the word.
+    [GeneratedRegex("""\\.|'[^']*'|"(\\.|[^"\\])*["]""")]
+    private static partial Regex QuotedPart();
+
+    [GeneratedRegex(@"\s+")]
+    private static partial Regex WhiteSpace();
 }

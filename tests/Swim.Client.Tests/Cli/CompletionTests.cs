@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Swim.Cli.Completion;
 using Xunit;
 
 namespace Swim.Client.Tests.Cli;
@@ -22,6 +21,16 @@ public sealed class CompletionTests
     [InlineData("swim submit - --ack ", "all hinted k local")]
     [InlineData("swim list --wait --state RU", "RUNNING")]
     [InlineData("swim list --state ru", "RUNNING")]
+    [InlineData("swim list --state running --state ru", "RUNNING")]
+    [InlineData("swim list --state running --names", "--namespace")]
+    [InlineData("swim list --state=running -o ", "json text")]
+    [InlineData("swim get --wait ", "@latest")]
+    [InlineData("swim run --format=", "--format=json --format=yaml")]
+    [InlineData("swim run --no-such=", "")]
+    [InlineData("swim run --format 'y", "yaml")]
+    [InlineData("swim run --input '{\"a\": \"b c\"}' --format j", "json")]
+    [InlineData("swim get --namespace \"it's a\" ", "@latest")]
+    [InlineData("swim get --namespace a\\ b ", "@latest")]
     [InlineData("swim -s ", "")]
     [InlineData("swim get -- --na", "")]
     [InlineData("swim completion ", "bash fish zsh")]
@@ -42,16 +51,6 @@ public sealed class CompletionTests
         Assert.Equal(expected, string.Join(' ', words.Except(["dev"]).Order(StringComparer.Ordinal)));
     }
 
-    [Theory]
-    [InlineData("a b", "a|b")]
-    [InlineData("  a  b ", "a|b|")]
-    [InlineData("a 'b c' \"d e\"", "a|b c|d e")]
-    [InlineData("a b\\ c", "a|b c")]
-    [InlineData("a 'b c", "a|b c")]
-    [InlineData("a '' b", "a||b")]
-    [InlineData("", "")]
-    public void A_line_is_taken_apart_as_shells_do(string line, string words) => Assert.Equal(words, string.Join('|', ShellWords.Split(line)));
-
     [Fact]
     public async Task An_unknown_shell_is_bad_input()
     {
@@ -65,7 +64,7 @@ public sealed class CompletionTests
     [InlineData("swim canc", "cancel")]
     [InlineData("swim get @la", "latest")]
     [InlineData("swim run --format=y", "yaml")]
-    [InlineData("swim context ", "add use remove list current")]
+    [InlineData("swim context ", "add current list remove use")]
     [InlineData("swim run /dev/nul", "")]
     [Trait("Speed", "Long")]
     public async Task Bash_completes_with_the_script_it_loads(string line, string expected)

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Swim.Cli.Completion;
 using Swim.V1;
 using Xunit;
 using static Swim.Client.Tests.Names.NameSamples;

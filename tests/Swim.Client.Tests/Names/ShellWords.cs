@@ -1,16 +1,10 @@
 using System.Text;
 
-namespace Swim.Cli.Completion;
+namespace Swim.Client.Tests.Names;
 
-/// <summary>
-/// Splits a command line into words as a shell does. It supports only what completion needs: white space, single and double quotes, and
-/// backslashes.
-/// </summary>
-public static class ShellWords
+/// <summary>Splits a suggested command into words as a shell does, with single quotes, double quotes and backslashes.</summary>
+internal static class ShellWords
 {
-    /// <summary>
-    /// Returns the words. The last word is the one at the cursor: it is empty after white space, and its closing quote may be missing.
-    /// </summary>
     public static IReadOnlyList<string> Split(string line)
     {
         var words = new List<string>();
