@@ -10,7 +10,7 @@ namespace Swim.Node.Http;
 internal sealed class OpenApiSchemas
 {
     private readonly SortedDictionary<string, JsonObject> _schemas = new(StringComparer.Ordinal);
-    private readonly ProtoComments _comments = ProtoComments.Read();
+    private readonly ProtoComments _comments = new();
 
     /// <summary>Returns all collected schemas, by name.</summary>
     public JsonObject ToJson() => new(_schemas.Select(static schema => KeyValuePair.Create(schema.Key, (JsonNode?)schema.Value)));
@@ -30,7 +30,7 @@ internal sealed class OpenApiSchemas
     public JsonObject Response(MessageDescriptor message)
     {
         if (_schemas.ContainsKey(message.Name)) return Reference(message.Name);
-        var schema = _schemas[message.Name] = WithDescription(new JsonObject { ["type"] = "object" }, message.Name);
+        var schema = _schemas[message.Name] = WithDescription(new JsonObject { ["type"] = "object" }, message);
         schema["properties"] = PropertiesOf(message);
         schema["required"] =
             new JsonArray(
@@ -45,7 +45,7 @@ internal sealed class OpenApiSchemas
     /// </summary>
     public JsonObject Request(MessageDescriptor message, string required)
     {
-        var schema = WithDescription(new JsonObject { ["type"] = "object" }, message.Name);
+        var schema = WithDescription(new JsonObject { ["type"] = "object" }, message);
         schema["properties"] = PropertiesOf(message);
         if (message.FindFieldByName(JobBody.ArgumentsField) is not null)
         {
@@ -67,15 +67,13 @@ internal sealed class OpenApiSchemas
     }
 
     /// <summary>Returns a field's comment from the proto files.</summary>
-    public string? DescriptionOf(FieldDescriptor field) => _comments.Of(NameOf(field));
-
-    private static string NameOf(FieldDescriptor field) => $"{field.ContainingType.Name}.{field.Name}";
+    public string? DescriptionOf(FieldDescriptor field) => _comments.Of(field);
 
     private static JsonObject Reference(string name) => new() { ["$ref"] = "#/components/schemas/" + name };
 
     private JsonObject PropertiesOf(MessageDescriptor message) =>
         new(message.Fields.InDeclarationOrder()
-            .Select(field => KeyValuePair.Create(field.Name, (JsonNode?)WithDescription(Of(field), NameOf(field)))));
+            .Select(field => KeyValuePair.Create(field.Name, (JsonNode?)WithDescription(Of(field), field))));
 
     private JsonObject OfSingleValue(FieldDescriptor field) => field.FieldType switch
     {
@@ -94,17 +92,16 @@ internal sealed class OpenApiSchemas
     private JsonObject OfEnum(EnumDescriptor type)
     {
         if (_schemas.ContainsKey(type.Name)) return Reference(type.Name);
-        var meanings = type.Values.Select(value => _comments.Of($"{type.Name}.{value.Name}") is { } text ? $"{value.Name}: {text}" : null)
-            .OfType<string>();
+        var meanings = type.Values.Select(value => _comments.Of(value) is { } text ? $"{value.Name}: {text}" : null).OfType<string>();
         var schema =
             new JsonObject { ["type"] = "string", ["enum"] = new JsonArray([.. type.Values.Select(static value => (JsonNode)value.Name)]) };
         if (string.Join(' ', meanings) is { Length: > 0 } text) schema["description"] = text;
         return Add(type.Name, schema);
     }
 
-    private JsonObject WithDescription(JsonObject schema, string name)
+    private JsonObject WithDescription(JsonObject schema, DescriptorBase declaration)
     {
-        if (_comments.Of(name) is { } text) schema["description"] = text;
+        if (_comments.Of(declaration) is { } text) schema["description"] = text;
         return schema;
     }
 }

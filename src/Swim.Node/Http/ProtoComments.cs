@@ -1,66 +1,42 @@
-using System.Text.RegularExpressions;
+using Google.Protobuf;
+using Google.Protobuf.Reflection;
 
 namespace Swim.Node.Http;
 
 /// <summary>
-/// Extracts the comments of messages and fields from the API's embedded proto files, for the OpenAPI description. Compiled descriptors
-/// don't contain comments. This isn't a full parser: it relies on those files having one declaration per line.
+/// Provides the comments of the API's proto files. The descriptors in generated code have none, so the build embeds a descriptor set that
+/// includes source information.
 /// </summary>
-internal sealed partial class ProtoComments
+internal sealed class ProtoComments
 {
-    private readonly Dictionary<string, string> _commentsByName = new(StringComparer.Ordinal);
-    private readonly List<string> _precedingLines = [];
-    private string _currentType = "";
+    private readonly TypeRegistry _messages;
 
-    private ProtoComments()
+    public ProtoComments()
     {
+        using var set = typeof(ProtoComments).Assembly.GetManifestResourceStream("api.binpb")!;
+        Files = FileDescriptor.BuildFromByteStrings(FileDescriptorSet.Parser.ParseFrom(set).File.Select(static file => file.ToByteString()));
+        _messages = TypeRegistry.FromFiles(Files);
     }
 
-    /// <summary>Reads the proto files that are embedded in this assembly.</summary>
-    public static ProtoComments Read()
+    /// <summary>The API's files, with their comments.</summary>
+    public IReadOnlyList<FileDescriptor> Files { get; }
+
+    /// <summary>Returns the lines of the comment before a declaration in <see cref="Files"/>.</summary>
+    public static string[] LinesOf(DescriptorBase declaration) => declaration.Declaration?.LeadingComments.Trim() is [_, ..] comment
+        ? comment.Split('\n', StringSplitOptions.TrimEntries)
+        : [];
+
+    /// <summary>Returns the comment of a generated message, field or enum value in one line, or null if there is none.</summary>
+    public string? Of(DescriptorBase generated) => LinesOf(Find(generated)) is [_, ..] lines ? string.Join(' ', lines) : null;
+
+    private DescriptorBase Find(DescriptorBase generated) => generated switch
     {
-        var comments = new ProtoComments();
-        foreach (var file in new[] { "workflows.proto", "cluster.proto", "workers.proto", "schedules.proto", "namespaces.proto" })
-        {
-            using var reader = new StreamReader(typeof(ProtoComments).Assembly.GetManifestResourceStream(file)!);
-            while (reader.ReadLine() is { } line) comments.Add(line);
-        }
+        FieldDescriptor field => _messages.Find(field.ContainingType.FullName).Fields[field.FieldNumber],
+        EnumValueDescriptor value => EnumsBeside(value.EnumDescriptor)[value.EnumDescriptor.Index].Values[value.Index],
+        _ => _messages.Find(generated.FullName),
+    };
 
-        return comments;
-    }
-
-    /// <summary>
-    /// Returns the comment of a message or an enum, or of a member if the name has the form <c>Type.member</c>. Returns null if there is
-    /// none.
-    /// </summary>
-    public string? Of(string name) => _commentsByName.GetValueOrDefault(name);
-
-    private void Add(string line)
-    {
-        if (CommentLine().Match(line) is { Success: true } comment)
-        {
-            _precedingLines.Add(comment.Groups[1].Value);
-            return;
-        }
-
-        if (TypeDeclaration().Match(line) is { Success: true } declaration) Store(_currentType = declaration.Groups[1].Value, "");
-        else if (MemberDeclaration().Match(line) is { Success: true } member)
-            Store($"{_currentType}.{member.Groups[1].Value}", member.Groups[2].Value);
-        _precedingLines.Clear();
-    }
-
-    private void Store(string name, string trailingComment)
-    {
-        var text = string.Join(' ', [.. _precedingLines, trailingComment]).Trim();
-        if (text.Length > 0) _commentsByName[name] = text;
-    }
-
-    [GeneratedRegex(@"^\s*// ?(.*)$")]
-    private static partial Regex CommentLine();
-
-    [GeneratedRegex(@"^(?:message|enum) (\w+) \{")]
-    private static partial Regex TypeDeclaration();
-
-    [GeneratedRegex(@"^\s+(?:[\w.<>, ]+ )?(\w+) = \d+;(?:\s*// ?(.*))?$")]
-    private static partial Regex MemberDeclaration();
+    private IList<EnumDescriptor> EnumsBeside(EnumDescriptor type) => type.ContainingType is { } message
+        ? _messages.Find(message.FullName).EnumTypes
+        : Files.Single(file => file.Name == type.File.Name).EnumTypes;
 }

@@ -1,9 +1,11 @@
 using System.Text.RegularExpressions;
+using Google.Protobuf.Reflection;
+using static Swim.Node.Http.ProtoComments;
 
 namespace Swim.Docs.Tests.Protos;
 
-/// <summary>Writes the gRPC reference page from proto files.</summary>
-internal sealed partial class GrpcReference(IReadOnlyList<ProtoFile> files)
+/// <summary>Writes the gRPC reference page from descriptors that have comments.</summary>
+internal sealed partial class GrpcReference(IReadOnlyList<FileDescriptor> files)
 {
     private const string Introduction = """
         # gRPC reference
@@ -15,67 +17,84 @@ internal sealed partial class GrpcReference(IReadOnlyList<ProtoFile> files)
         [HTTP and gRPC API](api.md#grpc).
         """;
 
-    private readonly HashSet<string> _typeNames = [.. files.SelectMany(static file => file.Types).Select(static type => type.Name)];
-
     public string Write()
     {
-        var services = files.SelectMany(static file => OfKind(file, "service").Select(service => (File: file, Service: service))).ToList();
+        var services = files.SelectMany(static file => file.Services).ToList();
+        var messages = files.SelectMany(static file => WithNested(file.MessageTypes)).ToList();
+        var enums = files.SelectMany(static file => file.EnumTypes).Concat(messages.SelectMany(static message => message.EnumTypes));
         string[] blocks =
         [
             Introduction.ReplaceLineEndings("\n"),
-            Table(["Service", "File", "Description"], services.Select(static found => new[]
+            Table(["Service", "File", "Description"], services.Select(static service => new[]
             {
-                Link(found.Service.Name), $"[{Path.GetFileName(found.File.Path)}](../../{found.File.Path})",
-                Cell(found.Service.Comment.TakeWhile(static line => line.Length > 0)),
+                Link(service.Name), $"[{Path.GetFileName(service.File.Name)}](../../protos/{service.File.Name})",
+                Cell(LinesOf(service).TakeWhile(static line => line.Length > 0)),
             })),
-            .. services.SelectMany(found => Service(found.Service)),
+            .. services.SelectMany(Service),
             "## Messages",
-            .. AllOfKind("message").SelectMany(Message),
+            .. messages.OrderBy(NameOf, StringComparer.OrdinalIgnoreCase).SelectMany(Message),
             "## Enums",
-            .. AllOfKind("enum").SelectMany(Enumeration),
+            .. enums.OrderBy(NameOf, StringComparer.OrdinalIgnoreCase).SelectMany(Enumeration),
         ];
         return string.Join("\n\n", blocks.Where(static block => block.Length > 0)) + "\n";
     }
 
-    private static IEnumerable<ProtoType> OfKind(ProtoFile file, string kind) => file.Types.Where(type => type.Kind == kind);
+    private static IEnumerable<MessageDescriptor> WithNested(IEnumerable<MessageDescriptor> messages) => messages
+        .Where(static message => !message.IsMapEntry).SelectMany(static message => WithNested(message.NestedTypes).Prepend(message));
 
-    private IEnumerable<ProtoType> AllOfKind(string kind) =>
-        files.SelectMany(file => OfKind(file, kind)).OrderBy(static type => type.Name, StringComparer.OrdinalIgnoreCase);
-
-    private IEnumerable<string> Service(ProtoType service) =>
+    private static IEnumerable<string> Service(ServiceDescriptor service) =>
     [
         $"## {service.Name}",
-        Prose(service.Comment),
-        .. service.Members.Cast<ProtoMethod>().SelectMany(method => new[]
+        Prose(LinesOf(service)),
+        .. service.Methods.SelectMany(method => new[]
         {
             $"### {method.Name}",
-            $"`swim.v1.{service.Name}/{method.Name}`: {LinkTypes(method.Request, service)} → {LinkTypes(method.Response, service)}",
-            Prose(method.Comment),
+            $"`{service.FullName}/{method.Name}`: {Body(method.InputType, method.IsClientStreaming)} → "
+                + Body(method.OutputType, method.IsServerStreaming),
+            Prose(LinesOf(method)),
         }),
     ];
 
-    private IEnumerable<string> Message(ProtoType message) =>
+    private static IEnumerable<string> Message(MessageDescriptor message) =>
     [
-        $"### {message.Name}",
-        Prose(message.Comment),
-        message.Members.Count == 0 ? "This message has no fields." : Table(["Field", "Number", "Type", "Description"],
-            from ProtoField field in message.Members
-            let oneof = field.Oneof is null ? "" : $", in oneof `{field.Oneof}`"
-            select new[] { $"`{field.Name}`", field.Number, LinkTypes(field.Type, message) + oneof, Cell(field.Comment) }),
+        $"### {NameOf(message)}",
+        Prose(LinesOf(message)),
+        message.Fields.InDeclarationOrder() is [_, ..] fields
+            ? Table(["Field", "Number", "Type", "Description"], fields.Select(static field => new[]
+            {
+                $"`{field.Name}`", $"{field.FieldNumber}", DeclaredType(field), Cell(LinesOf(field)),
+            }))
+            : "This message has no fields.",
     ];
 
-    private static IEnumerable<string> Enumeration(ProtoType type) =>
+    private static IEnumerable<string> Enumeration(EnumDescriptor type) =>
     [
-        $"### {type.Name}",
-        Prose(type.Comment),
+        $"### {NameOf(type)}",
+        Prose(LinesOf(type)),
         Table(["Value", "Number", "Description"],
-            from ProtoValue value in type.Members select new[] { $"`{value.Name}`", value.Number, Cell(value.Comment) }),
+            type.Values.Select(static value => new[] { $"`{value.Name}`", $"{value.Number}", Cell(LinesOf(value)) })),
     ];
 
-    // As in protobuf, a nested type hides a top-level type of the same name.
-    private string LinkTypes(string text, ProtoType scope) => TypeName().Replace(
-        text.Replace("<", "&lt;", StringComparison.Ordinal),
-        name => Link(_typeNames.Contains($"{scope.Name}.{name}") ? $"{scope.Name}.{name}" : name.Value));
+    private static string Body(MessageDescriptor type, bool isStream) => (isStream ? "stream " : "") + Link(NameOf(type));
+
+    private static string DeclaredType(FieldDescriptor field) => field switch
+    {
+        { IsMap: true, MessageType.Fields: var entry } => $"map&lt;{TypeOf(entry[1])}, {TypeOf(entry[2])}>",
+        { IsRepeated: true } => $"repeated {TypeOf(field)}",
+        { RealContainingOneof: { } oneof } => $"{TypeOf(field)}, in oneof `{oneof.Name}`",
+        { ContainingOneof.IsSynthetic: true } => $"optional {TypeOf(field)}",
+        _ => TypeOf(field),
+    };
+
+    private static string TypeOf(FieldDescriptor field) => field.FieldType switch
+    {
+        FieldType.Message => Link(NameOf(field.MessageType)),
+        FieldType.Enum => Link(NameOf(field.EnumType)),
+        var scalar => scalar.ToString().ToLowerInvariant(),
+    };
+
+    // The name of a nested type starts with the name of its message.
+    private static string NameOf(DescriptorBase type) => type.FullName[(type.File.Package.Length + 1)..];
 
     private static string Link(string heading) => $"[{heading}](#{heading.Replace(".", "", StringComparison.Ordinal).ToLowerInvariant()})";
 
@@ -86,7 +105,7 @@ internal sealed partial class GrpcReference(IReadOnlyList<ProtoFile> files)
 
     private static string Prose(IEnumerable<string> comment) => Markdown(string.Join('\n', comment));
 
-    private static string Cell(IEnumerable<string> comment) =>
+    internal static string Cell(IEnumerable<string> comment) =>
         Markdown(string.Join(' ', comment.Where(static line => line.Length > 0))).Replace("|", "\\|", StringComparison.Ordinal);
 
     // Comments are plain text, apart from code in backticks and the paths of other pages.
@@ -96,9 +115,6 @@ internal sealed partial class GrpcReference(IReadOnlyList<ProtoFile> files)
         _ when found.Groups["markup"].Success => $"\\{found}",
         _ => found.Value,
     });
-
-    [GeneratedRegex(@"\b[A-Z][\w.]*")]
-    private static partial Regex TypeName();
 
     [GeneratedRegex(@"`[^`]*`|docs/(?<page>[\w/-]+\.md)|(?<markup>[\\*<\[$])")]
     private static partial Regex CodePageOrMarkup();

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Google.Protobuf.Reflection;
 using Swim.Core.Tests.Tidy;
-using Swim.V1;
+using Swim.Node.Http;
 using Xunit;
 
 namespace Swim.Docs.Tests.Protos;
@@ -12,14 +12,10 @@ public sealed partial class GrpcReferenceTests
     private const string PagePath = "docs/reference/grpc.md";
 
     // In the order of the page.
-    private static readonly FileDescriptor[] Compiled =
-    [
-        WorkflowsReflection.Descriptor, SchedulesReflection.Descriptor, WorkersReflection.Descriptor, NamespacesReflection.Descriptor,
-        ClusterReflection.Descriptor,
-    ];
+    private static readonly string[] FileNames = ["workflows", "schedules", "workers", "namespaces", "cluster"];
 
-    private readonly List<ProtoFile> _files =
-        [.. Compiled.Select(static file => $"protos/{file.Name}").Select(static path => new ProtoFile(path, Repository.Read(path)))];
+    private readonly List<FileDescriptor> _files =
+        [.. new ProtoComments().Files.OrderBy(static file => Array.IndexOf(FileNames, Path.GetFileNameWithoutExtension(file.Name)))];
 
     [Fact]
     public void The_page_is_up_to_date()
@@ -34,17 +30,7 @@ public sealed partial class GrpcReferenceTests
     [Fact]
     public void Only_the_protocol_between_nodes_is_left_out() => Assert.Equal(
         ["peer.proto"],
-        Repository.Files("protos/swim", ".proto").Select(Path.GetFileName).Except(_files.Select(static f => Path.GetFileName(f.Path))));
-
-    [Fact]
-    public void The_parser_finds_the_same_members_as_the_compiler()
-    {
-        var compiled = Compiled.SelectMany(static file => file.Services.SelectMany(static service => service.Methods)
-            .Select(static method => method.FullName).Concat(MemberNames(file.MessageTypes, file.EnumTypes)));
-        var parsed = from file in _files from type in file.Types from member in type.Members select $"swim.v1.{type.Name}.{member.Name}";
-
-        Assert.Equal(compiled.Order(StringComparer.Ordinal), parsed.Order(StringComparer.Ordinal));
-    }
+        Repository.Files("protos/swim", ".proto").Select(Path.GetFileName).Except(_files.Select(static f => Path.GetFileName(f.Name))));
 
     [Fact]
     public void Every_link_within_the_page_leads_to_exactly_one_heading()
@@ -59,37 +45,11 @@ public sealed partial class GrpcReferenceTests
     }
 
     [Fact]
-    public void Comments_are_escaped_and_nested_types_are_linked()
-    {
-        var page = new GrpcReference([new ProtoFile("a.proto", """
-            message Order {
-              enum Kind {
-                KIND_UNSPECIFIED = 0;
-              }
-              oneof choice {
-                // "*" or a|`x*`.
-                // See docs/guide/jobs.md.
-                Kind kind = 1;
-              }
-              map<string, Order> parts = 2;
-            }
-            """)]).Write();
-
-        Assert.Contains("""
-            | `kind` | 1 | [Order.Kind](#orderkind), in oneof `choice` | "\*" or a\|`x*`. See [docs/guide/jobs.md](../guide/jobs.md). |
-            | `parts` | 2 | map&lt;string, [Order](#order)> |  |
-            """.ReplaceLineEndings("\n"), page, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void Unknown_syntax_is_reported_with_its_line() => Assert.StartsWith("a.proto:2:",
-        Assert.Throws<FormatException>(static () => new ProtoFile("a.proto", "message A {\n  int32 a = 1 [deprecated = true];\n}")).Message,
-        StringComparison.Ordinal);
-
-    private static IEnumerable<string> MemberNames(IEnumerable<MessageDescriptor> messages, IEnumerable<EnumDescriptor> enums) =>
-        enums.SelectMany(static type => type.Values).Select(static value => value.FullName).Concat(
-            messages.Where(static message => !message.IsMapEntry).SelectMany(static message => message.Fields.InDeclarationOrder()
-                .Select(static field => field.FullName).Concat(MemberNames(message.NestedTypes, message.EnumTypes))));
+    public void Comments_are_escaped_and_pages_are_linked() => Assert.Equal(
+        """
+        "\*" or a\|`x*`. See [docs/guide/jobs.md](../guide/jobs.md).
+        """,
+        GrpcReference.Cell(["\"*\" or a|`x*`.", "See docs/guide/jobs.md."]));
 
     [GeneratedRegex("(?<=^#+ ).+", RegexOptions.Multiline)]
     private static partial Regex Heading();
