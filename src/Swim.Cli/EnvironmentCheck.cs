@@ -18,10 +18,11 @@ internal static partial class EnvironmentCheck
         ConnectionOptions.ServerVariable, ConnectionOptions.ContextVariable, Credential.Variable, Credential.FileVariable,
     ];
 
-    /// <summary>Returns a message for each mistake. Typos count only for a node, so that a script's own names don't fail every command.</summary>
+    /// <summary>Returns a message for each mistake. Typos count only for a node, because a script may have similar names.</summary>
     public static IEnumerable<string> FindErrors(Terminal terminal, bool startsNode)
     {
-        foreach (var name in Known.Where(name => QuotedText.IsQuoted(terminal.Environment(name)))) yield return $"{name} {QuotedText.Error}";
+        foreach (var name in Known.Where(name => QuotedText.IsQuoted(terminal.Environment(name))))
+            yield return $"{name} {QuotedText.Error}";
         foreach (var name in terminal.VariableNames.Except(Known).Order(StringComparer.Ordinal))
         {
             if (SwimName().Match(name) is not { Success: true } match) continue;
@@ -42,7 +43,8 @@ internal static partial class EnvironmentCheck
     private static bool IsServiceLink(string name, string? value) =>
         name.EndsWith("_PORT", StringComparison.Ordinal) && value?.Contains("://", StringComparison.Ordinal) == true;
 
-    private static string Visible(string name) => string.Concat(name.Select(static c => c is >= ' ' and <= '~' ? $"{c}" : $"\\u{(int)c:X4}"));
+    private static string Visible(string name) =>
+        string.Concat(name.Select(static c => c is >= ' ' and <= '~' ? $"{c}" : $"\\u{(int)c:X4}"));
 
     // An env file may put a byte order mark, "export", a quote or spaces around a name.
     [GeneratedRegex(@"\bSWIM_\w+(?=\s*$)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]

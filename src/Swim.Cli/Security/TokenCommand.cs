@@ -6,7 +6,6 @@ using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
-using Swim.Node.Configuration;
 using Swim.Node.Security.Joining;
 using Swim.Node.Trust;
 

@@ -4,7 +4,7 @@ using YamlDotNet.Core;
 
 namespace Swim.Node.Documents;
 
-/// <summary>Reports YamlDotNet's syntax errors, with a hint for references such as <c>$OUTPUT[a]</c>, whose brackets are YAML syntax.</summary>
+/// <summary>Reports YamlDotNet's syntax errors, with a hint for references such as <c>$OUTPUT[a]</c> that need quotes.</summary>
 internal static partial class YamlSyntaxError
 {
     /// <summary>Returns the position and the message of an error. The parser had read as far as <paramref name="reached"/>.</summary>

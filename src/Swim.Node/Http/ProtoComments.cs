@@ -14,7 +14,8 @@ internal sealed class ProtoComments
     public ProtoComments()
     {
         using var set = typeof(ProtoComments).Assembly.GetManifestResourceStream("api.binpb")!;
-        Files = FileDescriptor.BuildFromByteStrings(FileDescriptorSet.Parser.ParseFrom(set).File.Select(static file => file.ToByteString()));
+        var files = FileDescriptorSet.Parser.ParseFrom(set).File;
+        Files = FileDescriptor.BuildFromByteStrings(files.Select(static file => file.ToByteString()));
         _messages = TypeRegistry.FromFiles(Files);
     }
 

@@ -1,6 +1,9 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using Swim.Core.Replication;
 using Swim.Node.Configuration;
+using Swim.Node.Embedding;
 using Xunit;
 
 namespace Swim.Node.Tests.Configuration;
@@ -20,6 +23,15 @@ public sealed class NodeSettingsTests
     {
         var options = Read(Of(("SWIM_DATA", " ./n1 "), ("SWIM_GRPC_PORT", "\u00A07410\r"), ("SWIM_TAGS", "size=15\"")));
         Assert.Equal(("./n1", 7410, "size=15\""), (options.DataDirectory, options.GrpcPort, options.Tags));
+    }
+
+    [Theory]
+    [InlineData("Swim:Node:Data"), InlineData("SWIM_DATA"), InlineData("ConnectionStrings:swim")]
+    public void An_application_rejects_a_quoted_value(string key)
+    {
+        var configuration = new ConfigurationBuilder().AddInMemoryCollection([new(key, "\"n1\"")]).Build();
+        var error = Assert.Throws<OptionsValidationException>(() => EmbeddedSettings.Read(new(), configuration, static _ => []));
+        Assert.StartsWith($"{key} starts with a quotation mark", Assert.Single(error.Failures), StringComparison.Ordinal);
     }
 
     [Theory]

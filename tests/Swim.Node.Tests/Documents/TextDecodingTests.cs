@@ -13,7 +13,8 @@ public sealed class TextDecodingTests
     public void A_byte_order_mark_selects_the_encoding(string name)
     {
         var encoding = Encoding.GetEncoding(name);
-        foreach (var text in (string[])[Text, "7", ""]) Assert.Equal((text, ""), Decode([.. encoding.Preamble, .. encoding.GetBytes(text)]));
+        foreach (var text in (string[])[Text, "7", ""])
+            Assert.Equal((text, ""), Decode([.. encoding.Preamble, .. encoding.GetBytes(text)]));
     }
 
     [Theory]
