@@ -44,7 +44,7 @@ internal static partial class Completer
     // Returns the command if a subcommand can follow, or else its first argument that has room for a value.
     private static Symbol? Next(ParseResult parsed) => parsed.CommandResult switch
     {
-        _ when parsed.UnmatchedTokens.Count > 0 => null,
+        _ when parsed.UnmatchedTokens.Any(static token => !token.StartsWith('-')) => null,
         { Command.Subcommands.Count: > 0, Tokens: [] } result => result.Command,
         var result => result.Command.Arguments.FirstOrDefault(
             argument => (parsed.GetResult(argument)?.Tokens.Count ?? 0) < argument.Arity.MaximumNumberOfValues),

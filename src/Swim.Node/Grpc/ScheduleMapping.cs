@@ -116,6 +116,7 @@ internal static class ScheduleMapping
     {
         var (dialect, cron) = Split(text);
         if (QuotedText.IsQuoted(cron)) throw ApiErrors.Invalid($"cron {QuotedText.Error}");
+        if (cron.StartsWith('\uFEFF')) throw ApiErrors.Invalid("cron contains U+FEFF, a byte order mark: remove it.");
         if (cron.Length is 0 or > CronLengthMax)
             throw ApiErrors.Invalid($"cron must have 1 to {CronLengthMax} characters, such as \"0 2 * * *\".");
         if (ScheduleSyntax.IsNever(cron)) return ScheduleSyntax.Never;

@@ -29,7 +29,6 @@ public sealed class FormatGuessTests
     public void A_no_break_space_after_the_first_name_is_found_behind_comments(string between)
     {
         var error = WorkflowDocument.Read($"# title\nname:\u00A0 test\n{between}tasks: []\n", "", new ReaderOptions()).Errors[0];
-        Assert.Equal((2, 6), (error.Line, error.Column));
-        Assert.Contains("U+00A0", error.Message);
+        Assert.Contains("Line 2 has a no-break space (U+00A0)", error.Message);
     }
 }

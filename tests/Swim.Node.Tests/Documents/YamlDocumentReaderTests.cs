@@ -79,7 +79,7 @@ public sealed class YamlDocumentReaderTests
     [InlineData("a:\n\tb: 1", " tab ", 2, 1)]
     [InlineData("a:\n  b: 1\n  \tc: 2", " tab ", 3, 3)]
     [InlineData("a: @x", "cannot start any token", 1, 4)]
-    [InlineData("# c\na:\u00A0\"x\"\nb: 1", "not YAML", 3, 0)]
+    [InlineData("# c\na:\u00A0\"x\"\nb: 1", "Line 2 has a no-break space (U+00A0)", 3, 0)]
     [InlineData("a: 1\n\u00A0b: 2", "U+00A0", 2, 1)]
     [InlineData("a: 1\0\nb: 2", "U+0000", 1, 5)]
     [InlineData("a: { v: $OUTPUT[x].y, w: 1 }", "Write \"$OUTPUT[x].y\"", 1, 9)]

@@ -59,6 +59,8 @@ public sealed class CronTimesTests
 
     [Theory]
     [InlineData("cron", "0 25 * * *", "Hours")]
+    [InlineData("cron", "'0 2 * * *'", "starts with a quotation mark")]
+    [InlineData("cron", "\uFEFF0 2 * * *", "contains U+FEFF")]
     [InlineData("cron", "every day", "minute, hour")]
     [InlineData("cron", "H 2 * * *", "minute, hour")]
     [InlineData("cron", "0 0 30 2 *", "never occurs")]
