@@ -1,6 +1,9 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using Swim.Core.Replication;
 using Swim.Node.Configuration;
+using Swim.Node.Embedding;
 using Xunit;
 
 namespace Swim.Node.Tests.Configuration;
@@ -11,17 +14,24 @@ public sealed class NodeSettingsTests
     [Theory]
     [InlineData("")]
     [InlineData(" ")]
-    [InlineData("\"\"")]
-    [InlineData("''")]
     [InlineData("\r")]
     public void An_empty_variable_is_one_that_is_not_set(string value) =>
         Assert.Equal(new NodeOptions() with { Slots = 1 }, Read(name => name == "SWIM_SLOTS" ? "1" : value));
 
     [Fact]
-    public void Quotes_and_spaces_around_a_value_go()
+    public void Spaces_around_a_value_are_ignored()
     {
-        var options = Read(Of(("SWIM_ZONE", "\"eu-1\""), ("SWIM_DATA", " './n1' "), ("SWIM_GRPC_PORT", "\u00A07410\r"), ("SWIM_NAME", "„n1“"), ("SWIM_TAGS", "size=15\""), ("SWIM_CLUSTER", "\"c\" # ours")));
-        Assert.Equal(("eu-1", "./n1", 7410, "n1", "size=15\"", "c"), (options.Zone, options.DataDirectory, options.GrpcPort, options.Name, options.Tags, options.Cluster));
+        var options = Read(Of(("SWIM_DATA", " ./n1 "), ("SWIM_GRPC_PORT", "\u00A07410\r"), ("SWIM_TAGS", "size=15\"")));
+        Assert.Equal(("./n1", 7410, "size=15\""), (options.DataDirectory, options.GrpcPort, options.Tags));
+    }
+
+    [Theory]
+    [InlineData("Swim:Node:Data"), InlineData("SWIM_DATA"), InlineData("ConnectionStrings:swim")]
+    public void An_application_rejects_a_quoted_value(string key)
+    {
+        var configuration = new ConfigurationBuilder().AddInMemoryCollection([new(key, "\"n1\"")]).Build();
+        var error = Assert.Throws<OptionsValidationException>(() => EmbeddedSettings.Read(new(), configuration, static _ => []));
+        Assert.StartsWith($"{key} starts with a quotation mark", Assert.Single(error.Failures), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -45,7 +55,6 @@ public sealed class NodeSettingsTests
     [InlineData("On", true)]
     [InlineData("TRUE", true)]
     [InlineData("1", true)]
-    [InlineData("\"true\"", true)]
     [InlineData("No", false)]
     [InlineData("off", false)]
     [InlineData("False", false)]
