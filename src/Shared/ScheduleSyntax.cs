@@ -28,8 +28,7 @@ internal static class ScheduleSyntax
     public static bool IsNever(string cron) => cron.Equals(Never, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
-    /// Splits <c>quartz: 0 0 9 ? * 2</c> into its dialect and its expression. The default dialect is an empty string. The dialect is a
-    /// prefix, rather than a separate field, so that an older node rejects the expression instead of misreading it.
+    /// Splits <c>quartz: 0 0 9 ? * 2</c> into its dialect and its expression. The default dialect is an empty string.
     /// </summary>
     public static (string Dialect, string Expression) Split(string cron) =>
         cron.Split(':', 2, StringSplitOptions.TrimEntries) is [var prefix, var rest] && DialectNamed(prefix) is { } dialect

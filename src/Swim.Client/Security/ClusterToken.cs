@@ -15,7 +15,7 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
 {
     public const string JoinPrefix = "swimj_", UserPrefix = "swimu_";
 
-    /// <summary>The prefix of the token in a browser's cookie. Older nodes, which can't check a session, reject it.</summary>
+    /// <summary>The prefix of the token in a browser's cookie.</summary>
     public const string SessionPrefix = "swims_";
 
     public const int TextBytesMax = byte.MaxValue;

@@ -16,7 +16,7 @@ namespace Swim.Core.Api;
 /// continued as. Such runs form a chain. Where a <c>Reply</c> is null, the reply is sent later.
 /// </summary>
 internal sealed class WorkflowChangeServer(
-    TurnContext turn, CellStore store, RunWriter writes, WorkflowFinder finder, DurabilityWaitTable waits, PlanningWorklist plans,
+    TurnContext turn, RunWriter writes, WorkflowFinder finder, DurabilityWaitTable waits, PlanningWorklist plans,
     PlannerRole plannerRole, QuorumChanges quorum, KeyHistory keyHistory, RunRedirector redirector, HeldDecisions holds)
 {
     public Reply? Cancel(CommandOrigin caller, CancelCommand cancel)
@@ -44,7 +44,7 @@ internal sealed class WorkflowChangeServer(
     public Reply? CancelOverlap(CommandOrigin caller, CancelOverlapCommand cancel)
     {
         var mustWait = finder.Find(cancel) is { IsOpen: true, Phase: WorkflowPhase.Active } cells
-            && !holds.MayDecide(cells, HeldDecisions.WholeWorkflow, DecisionKind.Cancellation, (ulong)cancel.OccurrenceMs);
+            && !holds.TryPermit(cells, HeldDecisions.WholeWorkflow, DecisionKind.Cancellation, (ulong)cancel.OccurrenceMs);
         return mustWait ? OperationHandler.Done : Cancel(caller, new CancelCommand(cancel.Namespace, cancel.Id));
     }
 
@@ -58,7 +58,7 @@ internal sealed class WorkflowChangeServer(
         // The discard was appended and confirmed, but the journal doesn't show it, because an earlier entry is missing here. Appending it
         // again could repeat forever.
         if (isAppended) return OwnerRejections.NotYet;
-        var rejection = OwnerRejections.CheckCanChange(turn, run) ?? LevelRequirements.CheckCanStore(turn, store, command)
+        var rejection = OwnerRejections.CheckCanChange(turn, run)
             ?? quorum.Validate(run.IsOpen || SignalStore.ValidateDiscard(run, command) is null ? run : null);
         if (rejection is not null) return rejection;
         if (!run.IsOpen || quorum.KnowsWhetherFinished(run))

@@ -118,7 +118,7 @@ internal sealed record SubmissionOptions
     public bool IsReusable => Policy != KeyPolicy.Once;
 
     /// <summary>True if the options have a reusable key, headers, a parent or a failure handler.</summary>
-    public bool NeedsLevel => IsReusable || !Headers.IsEmpty || After is not null || FailureHandler.Length > 0;
+    public bool HasJobOptions => IsReusable || !Headers.IsEmpty || After is not null || FailureHandler.Length > 0;
 
     public static SubmissionOptions Read(ref MessagePackReader reader)
     {

@@ -42,7 +42,7 @@ internal sealed class CommandComponents
         _parked = new ParkedCommandTable(turn, store);
         var redirector = new RunRedirector(turn, store, _parked);
         Changes = new WorkflowChangeServer(
-            turn, store, writes, Finder, _durabilityWaits, components.DuePlans, components.PlannerRole, quorum, keyHistory,
+            turn, writes, Finder, _durabilityWaits, components.DuePlans, components.PlannerRole, quorum, keyHistory,
             redirector, components.Planner.Holds);
         Signals = new SignalServer(turn, writes, Finder, _durabilityWaits, quorum, replicator.Acks, _parked, redirector, store.Clock);
         JobKeys = new JobKeyServer(

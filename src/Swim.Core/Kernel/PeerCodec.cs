@@ -55,10 +55,7 @@ public static class PeerCodec
     /// <summary>Encodes a message.</summary>
     public static byte[] Encode(PeerMessage message) => CellPayloads.Write((ref writer) => Messages.Write(ref writer, message));
 
-    /// <summary>Encodes a message. The bytes are the same for a receiver of any level.</summary>
-    public static byte[] Encode(PeerMessage message, int level) => Encode(message);
-
-    /// <summary>Decodes what <see cref="Encode(PeerMessage)"/> wrote. Returns false for any other input.</summary>
+    /// <summary>Decodes what <see cref="Encode"/> wrote. Returns false for any other input.</summary>
     public static bool TryDecode(ReadOnlyMemory<byte> bytes, out PeerMessage? message)
     {
         message = null;

@@ -18,7 +18,7 @@ namespace Swim.Node.Configuration;
 /// <summary>Specifies all options of a node. The defaults start a single-node cluster on the local machine.</summary>
 /// <remarks>
 /// In an application, set these options in the <see cref="SwimNodeOptions.Node"/> callback or the <c>Swim:Node</c> configuration section.
-/// For <c>swim node</c>, <see cref="NodeSettings"/> reads them from flags and environment variables. See docs/reference/configuration.md.
+/// The <c>swim node</c> command reads them from flags and environment variables. See docs/reference/configuration.md.
 /// </remarks>
 /// <example>
 /// <code>

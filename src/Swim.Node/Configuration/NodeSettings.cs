@@ -6,7 +6,7 @@ using Swim.Core.Workflows;
 namespace Swim.Node.Configuration;
 
 /// <summary>Defines the settings of <c>swim node</c>, and reads them from command-line flags and environment variables.</summary>
-public static class NodeSettings
+internal static class NodeSettings
 {
     /// <summary>Gets all settings, in the order in which the command's help lists them.</summary>
     public static IReadOnlyList<NodeSetting> All { get; } =
@@ -247,7 +247,7 @@ public static class NodeSettings
         {
             var source = given.ContainsKey(setting.Option) ? setting.Option : setting.Variable;
             if ((given.TryGetValue(setting.Option, out var value)
-                ? SettingText.Clean(value)
+                ? value.Trim()
                 : VariableOf(setting, environment)) is not { } text)
                 continue;
             if (setting.Apply(options, text, out var fault) is { } applied) options = applied;
@@ -408,7 +408,7 @@ public static class NodeSettings
 /// <param name="text">The string to parse.</param>
 /// <param name="fault">When parsing fails, contains a message that explains how to correct the value.</param>
 /// <returns>A copy of the options with the value applied, or <see langword="null"/> if the value is invalid.</returns>
-public delegate NodeOptions? SettingReader(NodeOptions options, string text, out string fault);
+internal delegate NodeOptions? SettingReader(NodeOptions options, string text, out string fault);
 
 /// <summary>Describes a setting of <c>swim node</c>.</summary>
 /// <param name="Name">The setting's name without leading dashes, such as <c>grpc-port</c>.</param>
@@ -417,7 +417,7 @@ public delegate NodeOptions? SettingReader(NodeOptions options, string text, out
 /// </param>
 /// <param name="Help">The description that the help shows.</param>
 /// <param name="Apply">The method that parses the value. An empty string turns a switch on.</param>
-public sealed record NodeSetting(string Name, string? ValueName, string Help, SettingReader Apply)
+internal sealed record NodeSetting(string Name, string? ValueName, string Help, SettingReader Apply)
 {
     /// <summary>Gets the setting's command-line flag, such as <c>--grpc-port</c>.</summary>
     public string Option => "--" + Name;

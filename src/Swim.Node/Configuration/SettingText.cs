@@ -3,13 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Swim.Node.Configuration;
 
 /// <summary>Provides methods that parse setting values from command lines and environment variables.</summary>
-public static class SettingText
+internal static class SettingText
 {
-    /// <summary>Removes the white space around a value.</summary>
-    /// <param name="text">The raw value.</param>
-    /// <returns>The trimmed value.</returns>
-    public static string Clean(string text) => text.Trim();
-
     /// <summary>Reads an environment variable, without the white space around its value.</summary>
     /// <param name="environment">
     /// A callback that returns the value of an environment variable, or <see langword="null"/> if the variable isn't set.

@@ -5,7 +5,7 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Node.Documents;
 
 /// <summary>Provides methods that parse YAML and JSON workflow documents.</summary>
-public static class WorkflowDocument
+internal static class WorkflowDocument
 {
     // The minimum size that each use of an included document counts for.
     private const int OverheadPerUseBytes = 1_024;
@@ -74,7 +74,7 @@ public static class WorkflowDocument
 
     internal static DocumentReading? ReadTree(string document, string format) => format switch
     {
-        // A client sends one of these format names so that nodes below that language level reject the submission.
+        // Clients of version 0.7 send these aliases, and stored outbox rows contain them.
         "json4" or "yaml4" or "json-level5" or "yaml-level5" => ReadTree(document, format[.."json".Length]),
         "json" => JsonDocumentReader.Read(Encoding.UTF8.GetBytes(document)),
         "yaml" => YamlDocumentReader.ReadText(document),

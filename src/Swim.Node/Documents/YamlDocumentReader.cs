@@ -13,7 +13,7 @@ namespace Swim.Node.Documents;
 /// </para>
 /// <para>The reader doesn't use a deserializer, because a deeply nested document could overflow a deserializer's stack.</para>
 /// </remarks>
-public static class YamlDocumentReader
+internal static class YamlDocumentReader
 {
     /// <summary>Parses a YAML document from a string. A string that exceeds the size limit is rejected without being copied.</summary>
     /// <param name="text">The string to parse.</param>

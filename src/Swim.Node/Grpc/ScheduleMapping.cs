@@ -98,7 +98,7 @@ internal static class ScheduleMapping
             .Order(StringComparer.Ordinal);
     }
 
-    // An owner with an older version reports only the runs of occurrences, so the last of those is used instead.
+    // A schedule that hasn't run since version 0.5 stored it has no record of its last run, so the last occurrence's run is used instead.
     private static LastRun? LastRunOf(ScheduleView view) => view.LastRun != default ? view.LastRun
         : view.Progress.Run != default ? new LastRun(view.Progress.Run, view.Progress.TickMs, view.Progress.Run)
         : null;

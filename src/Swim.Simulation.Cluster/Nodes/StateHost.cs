@@ -399,7 +399,7 @@ internal sealed class StateHost
         if (to < 0) return;
         foreach (var part in PeerBatch.PartsOf(send.Message)) _world.Observers.OnSent(_setup.Index, to, part);
         Processor?.Spend(PeerBatch.PartsOf(send.Message).Count, cells: 0);
-        var frame = PeerCodec.Encode(_world.RewriteMessage(_setup.Index, send.Message), Replica.Placement?.LevelOf(send.To) ?? 0);
+        var frame = PeerCodec.Encode(_world.RewriteMessage(_setup.Index, send.Message));
         _unflushed.Add((to, send.Message.Lane));
         _world.Network.SendFrame(_setup.Index, to, send.Message.Lane, frame);
     }

@@ -1,4 +1,4 @@
-"""Uses the installed package against the node that the environment names. scripts/python.sh runs it."""
+"""Uses the installed package against the node that the environment names. tests/integration/python/run.sh runs it."""
 
 import asyncio
 import importlib.metadata

@@ -1,4 +1,4 @@
-// Uses the installed package against three nodes with TLS. scripts/typescript.sh starts them, and runs this file outside the checkout.
+// Uses the installed package against three nodes with TLS. tests/integration/typescript/run.sh starts them, and runs this file outside the checkout.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { createRequire } from 'node:module';

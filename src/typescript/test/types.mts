@@ -1,4 +1,4 @@
-// Checks the public types. scripts/lint.sh compiles this file, and nothing runs it.
+// Checks the public types. eng/lint/run.sh compiles this file, and nothing runs it.
 import { ChildWorkflow, handler, Swim } from 'swim-orchestrator';
 
 const swim = new Swim();

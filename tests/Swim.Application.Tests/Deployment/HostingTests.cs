@@ -22,6 +22,7 @@ public sealed class HostingTests
     private readonly string _key = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_node_stops_when_another_process_opens_its_directory()
     {
         await using var all = new Instances();

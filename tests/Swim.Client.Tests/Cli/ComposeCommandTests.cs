@@ -6,7 +6,9 @@ using YamlDotNet.Serialization;
 
 namespace Swim.Client.Tests.Cli;
 
-/// <summary>Tests the output of <c>swim compose</c>. scripts/compose.sh also passes it to Compose, and starts its services.</summary>
+/// <summary>
+/// Tests the output of <c>swim compose</c>. tests/integration/compose/run.sh also passes it to Compose, and starts its services.
+/// </summary>
 public sealed class ComposeCommandTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("swim-compose-").FullName;

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swim.Client.Tests.Cli;
 
-/// <summary>Tests the restart of a node that has left. scripts/compose.sh also makes a node leave, and join again.</summary>
+/// <summary>Tests the restart of a node that has left. tests/integration/compose/run.sh also makes a node leave, and join again.</summary>
 public sealed class IdleAfterLeaveTests : IDisposable
 {
     private readonly string _data = Directory.CreateTempSubdirectory("swim-idle-").FullName;

@@ -70,6 +70,7 @@ public sealed class WorkerLoopTests : IAsyncLifetime, IDisposable
 
     // By itself the pool would need minutes to have a thread for each.
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Handlers_that_block_threads_of_the_pool_leave_one_for_the_heartbeat()
     {
         ThreadPool.GetMinThreads(out var minimum, out _);

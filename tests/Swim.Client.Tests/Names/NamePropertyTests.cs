@@ -15,7 +15,7 @@ public sealed class NamePropertyTests(NodeFixture node) : IClassFixture<NodeFixt
     private SwimClient Client => node.Client;
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public Task Schedule_actions_reach_only_the_named_schedule() => NameSamples.Schedules.ForAllAsync(1, async name =>
     {
         var space = NewNamespace();

@@ -122,6 +122,7 @@ public sealed class LevelRaiserTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public void A_downgrade_restarts_the_countdown(int node)
     {
         var cluster = StartUpgraded();

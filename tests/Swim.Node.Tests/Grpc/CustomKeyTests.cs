@@ -35,7 +35,7 @@ public sealed class CustomKeyTests
         var options = JobMapping.OptionsOf(new SubmitWorkflowRequest { IdempotencyKey = HexKey, KeyIsCustom = true }, null)!;
         var id = WorkflowId.FromKey("default", HexKey, [1], []);
 
-        Assert.Equal((true, false, id), (options.IsKeyGuarded, options.NeedsLevel, options.AdjustId(id)));
+        Assert.Equal((true, false, id), (options.IsKeyGuarded, options.HasJobOptions, options.AdjustId(id)));
     }
 
     [Fact]

@@ -19,6 +19,7 @@ public sealed partial class BulkActionTests(TwoNodes nodes) : IDisposable
     public void Dispose() => _http.Dispose();
 
     [Fact]
+    [Trait("Runs", "Always")]
     public async Task Runs_are_found_by_due_time_and_by_finish_time()
     {
         var (soon, later) = (await DelayAsync("1h"), await DelayAsync("3d"));

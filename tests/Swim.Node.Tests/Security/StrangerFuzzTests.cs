@@ -12,7 +12,7 @@ using static Swim.Node.Tests.Security.ClosedCluster;
 
 namespace Swim.Node.Tests.Security;
 
-/// <summary>Damaged copies of all that a node reads before a caller has proved anything. scripts/fuzz.sh runs many more.</summary>
+/// <summary>Damaged copies of all that a node reads before a caller has proved anything. eng/fuzz.sh runs many more.</summary>
 [Trait("Speed", "Slow")]
 public sealed class StrangerFuzzTests
 {

@@ -12,7 +12,7 @@ namespace Swim.Node.Tests.Transport;
 
 /// <summary>
 /// Packets that nobody would send, at a node without keys and at one with keys. As many and from the seed that <c>SWIM_FUZZ_PACKETS</c> and
-/// <c>SWIM_FUZZ_SEED</c> say; <c>scripts/fuzz.sh</c> sends ten million.
+/// <c>SWIM_FUZZ_SEED</c> say; <c>eng/fuzz.sh</c> sends ten million.
 /// </summary>
 public sealed class PacketFuzzTests(ITestOutputHelper output)
 {

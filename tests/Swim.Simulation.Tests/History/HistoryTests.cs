@@ -16,6 +16,7 @@ namespace Swim.Simulation.Tests.History;
 public sealed class HistoryTests
 {
     [Theory, InlineData("flips", 3), InlineData("flow", 1), InlineData("sagas", 2)]
+    [Trait("Speed", "Long")]
     public void Every_read_gives_the_same_answer_after_sealing(string scenario, int nodes)
     {
         Simulator cluster = null!;

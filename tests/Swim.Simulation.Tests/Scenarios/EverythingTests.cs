@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Swim.Simulation.Tests.Scenarios;
 
-/// <summary>The tools around the scenario. Its seeds run in scripts/sweeps.sh.</summary>
+/// <summary>The tools around the scenario. Its seeds run in eng/sweeps.sh.</summary>
 public sealed class EverythingTests
 {
     [Fact]

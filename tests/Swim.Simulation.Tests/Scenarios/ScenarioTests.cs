@@ -216,7 +216,7 @@ public sealed class ScenarioTests
 
     /// <summary>
     /// What each was: credits held for an earlier life; a success seen before its result; a demand that was out of date; both rivals for
-    /// a key cancelled. Those of eight nodes are among the seeds of <c>scripts/sweeps.sh</c>.
+    /// a key cancelled. Those of eight nodes are among the seeds of <c>eng/sweeps.sh</c>.
     /// </summary>
     [Theory]
     [InlineData(5, 192)]
@@ -230,6 +230,7 @@ public sealed class ScenarioTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public void Small_clusters_keep_every_promise_too(int nodes) => Holds("mixed", nodes, 1);
 
     [Theory]

@@ -100,7 +100,7 @@ public sealed record CommandLine
             var name = arguments[i];
             if (name is "--mutants" or "--mutant" or "--hunt" or "--plant")
             {
-                fault = $"Planted bugs are patch files. Instead of {name}, run scripts/planted-bugs.sh.";
+                fault = $"Planted bugs are patch files. Instead of {name}, run eng/planted-bugs.sh.";
                 return null;
             }
 

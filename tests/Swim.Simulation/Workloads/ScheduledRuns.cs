@@ -32,7 +32,7 @@ internal static class ScheduledRuns
     public static ExpectedRun With(ExpectedRun run, Func<Scheduling> scheduling, int maxConcurrency = 0)
     {
         var tasks = run.Read.Tasks.Select(task => task with { Scheduling = scheduling() }).ToList();
-        var definition = run.Read with { Tasks = tasks, MaxConcurrency = maxConcurrency, Level = Scheduling.Level };
+        var definition = run.Read with { Tasks = tasks, MaxConcurrency = maxConcurrency, Level = DocumentFormat.SchedulingSettings };
         return new ExpectedRun(CanonicalWorkflow.Write(definition), run.Tasks);
     }
 

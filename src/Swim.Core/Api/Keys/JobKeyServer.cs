@@ -76,7 +76,7 @@ internal sealed class JobKeyServer(
         if (isUnchanged) return options;
 
         // If nothing else is set, the job is stored without options, which owners then don't have to decode.
-        return options.NeedsLevel ? options with { Call = default } : null;
+        return options.HasJobOptions ? options with { Call = default } : null;
     }
 
     /// <summary>Applies the key's rule to the other workflows with the key, after a submission has been stored.</summary>

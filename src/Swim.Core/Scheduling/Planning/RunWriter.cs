@@ -89,7 +89,7 @@ internal sealed class RunWriter(TurnContext turn, CellStore store) : CellWriter(
     public void WriteStop(WorkflowCells cells, StopCause cause, WorkflowId by = default)
     {
         var entry = new PhaseEntry(cells.Generation, WorkflowPhase.Cancelling, cause, by);
-        if (entry.Generation > 0 || cells.Level >= TaskFlow.Level || cause != StopCause.Cancelled)
+        if (entry.Generation > 0 || cells.Level >= DocumentFormat.ControlFlow || cause != StopCause.Cancelled)
             Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
         if (entry.Generation == 0) Write(new CellKey(cells.Id, CellKind.Phase, default), CellPayloads.Encode(entry.Phase));
     }

@@ -59,8 +59,8 @@ internal sealed class TaskOutcomeWriter(TurnContext turn, CellStore store, RunWr
     }
 
     /// <summary>Returns true if the task may fail now. Otherwise, it is planned again after a quorum check.</summary>
-    public bool MayFail(WorkflowCells cells, int task, int generation, int attempt) =>
-        holds.MayDecide(cells, task, DecisionKind.Failure, StableHash.Of((ulong)generation, (ulong)attempt));
+    public bool TryPermitFailure(WorkflowCells cells, int task, int generation, int attempt) =>
+        holds.TryPermit(cells, task, DecisionKind.Failure, StableHash.Of((ulong)generation, (ulong)attempt));
 
     /// <summary>Marks a task as FAILED with the failure that has waited for a quorum check.</summary>
     public void FailAfterCheck(WorkflowCells cells, int task, int generation, HeldFailure held)
@@ -83,7 +83,7 @@ internal sealed class TaskOutcomeWriter(TurnContext turn, CellStore store, RunWr
     /// </summary>
     public void FailUnclaimed(WorkflowCells cells, TaskDefinition task, int generation, int attempt, TaskFailure failure)
     {
-        if (!MayFail(cells, task.Index, generation, attempt)) return;
+        if (!TryPermitFailure(cells, task.Index, generation, attempt)) return;
 
         // No attempt was claimed, so the inputs are recorded with token 0 and without an executor.
         writes.WriteInputs(

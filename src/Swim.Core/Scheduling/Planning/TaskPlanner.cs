@@ -178,7 +178,7 @@ internal sealed class TaskPlanner(
     {
         var reason = waiting.LimitGate.CancellationOf(new TaskRef(cells.Id, task.Index));
         var generation = (ulong)(cells.StatusOf(task.Index)?.Generation ?? 0);
-        if (holds.MayDecide(cells, task.Index, DecisionKind.Cancellation, generation)) Cancel(cells, run, task, reason);
+        if (holds.TryPermit(cells, task.Index, DecisionKind.Cancellation, generation)) Cancel(cells, run, task, reason);
         // During an outage, a task that hasn't started makes way for others with its key, and asks for its limits again afterward.
         else if (run[task.Index] is TaskState.Claimed or TaskState.Running) return;
         else if (holds.Checker.IsStalled(cells.Bucket)) waiting.Leave(new TaskRef(cells.Id, task.Index));

@@ -8,7 +8,8 @@ using Swim.Client.Workflows.Serving;
 namespace Swim.Application.Tests.Workflows.Escapes;
 
 /// <summary>
-/// Pins the order in which branches continue. scripts/newest-runtime.sh runs these tests with runtime async too, where the order must be
+/// Pins the order in which branches continue. tests/integration/newest-runtime/run.sh runs these tests with runtime async too, where the
+/// order must be
 /// the same, or open runs wouldn't replay after an upgrade.
 /// </summary>
 [SuppressMessage("Performance", "CA1859", Justification = "Returning a task with a result as one without it is what is tested.")]

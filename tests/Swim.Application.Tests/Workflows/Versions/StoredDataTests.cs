@@ -23,6 +23,7 @@ public sealed class StoredDataTests : IDisposable
     [InlineData("result", true), InlineData("unreceived result", false), InlineData("result by name", false)]
     [InlineData("built-in result", false), InlineData("compensation", false)]
     [InlineData("signal", false), InlineData("unreceived signal", false), InlineData("unreceived signal of a child", false)]
+    [Trait("Speed", "Long")]
     public async Task Each_stored_value_is_read_with_the_new_type(string place, bool reportsRemoval)
     {
         var run = await StoreAsync(place);

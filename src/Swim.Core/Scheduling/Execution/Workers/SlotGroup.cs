@@ -79,7 +79,7 @@ internal sealed class SlotGroup(WorkerGroup kind, string key, Action onBreakerCh
         if (slots.Breaker is not { } breaker) return;
 
         // The call is made for its side effect: an open breaker whose pause has ended becomes half-open.
-        breaker.Allows(context.Now);
+        breaker.TryPass(context.Now);
         if (breaker.State == slots.CountedBreakerState) return;
         context.Outbox.Notify(new WorkerBreakerMoved(slots.Worker.Id, kind.Pool, breaker.State));
         AddToTotals(slots, -1);

@@ -115,16 +115,16 @@ internal sealed class TaskAdmission(
     private bool TryPassQuorumCheck(WorkflowCells cells, TaskDefinition task)
     {
         if (cells.IsUndo && cells.Effects!.RollbackCauseOf(cells.SagaId) == StopCause.None)
-            return holds.MayDecide(cells, task.Index, DecisionKind.Compensation, facts: 0);
+            return holds.TryPermit(cells, task.Index, DecisionKind.Compensation, facts: 0);
 
         // The stop that follows a held timeout plans all tasks again.
         if (task.Flow.Section == Section.Tasks && cells.Phase == WorkflowPhase.Active
             && holds.Find(cells.Id, HeldDecisions.WholeWorkflow, DecisionKind.Timeout)?.Facts == (ulong)cells.Generation)
             return false;
         if (task.Flow.Section == Section.OnFailure && cells.StatusOf(task.Index) is not { State: not TaskState.Pending })
-            return holds.MayDecide(cells, task.Index, DecisionKind.FailureHandler, (ulong)cells.Generation);
+            return holds.TryPermit(cells, task.Index, DecisionKind.FailureHandler, (ulong)cells.Generation);
         return task.Flow.Body is not { } body
-            || holds.MayStartChild(cells, task.Index, cells.StatusOf(task.Index)?.Generation ?? 0, body);
+            || holds.TryPermitChild(cells, task.Index, cells.StatusOf(task.Index)?.Generation ?? 0, body);
     }
 
     // Resolves the task's options, and takes the task through its circuit breaker and its concurrency and rate limits.
@@ -142,7 +142,7 @@ internal sealed class TaskAdmission(
 
         // A task whose options can't be resolved fails when it leaves the ready queue.
         if (options.Failure is not null) return HoldReason.None;
-        if (!waiting.Breakers.Allows(options, number)) return HoldReason.Breaker;
+        if (!waiting.Breakers.TryPass(options, number)) return HoldReason.Breaker;
         if (isUnserved && waiting.LimitGate.TryPostpone(options)) return HoldReason.None;
         return waiting.LimitGate.TryPass(cells, options, generation, number) ? HoldReason.None : HoldReason.Limit;
     }

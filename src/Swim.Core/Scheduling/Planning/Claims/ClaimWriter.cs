@@ -62,7 +62,7 @@ internal sealed class ClaimWriter(TurnContext turn, CellStore store, RunWriter w
         var (cells, task, _, number) = next;
         var mayHaveBreaker = (task.Scheduling.Breaker ?? waiting.Declared.Find(task)?.Breaker) is not null;
         var observers = mayHaveBreaker ? waiting.Breakers.OnClaimed(waiting.OptionsOf(cells, task), number) : null;
-        if (cells.Level < LanguageLevel.OfFailures) return observers;
+        if (cells.Level < DocumentFormat.FailureHandling) return observers;
         if (task.Scheduling.Limits.Any(static limit => limit.IsAdaptive))
             observers += health => waiting.LimitGate.OnEnded(new TaskRef(cells.Id, task.Index), health);
         if (task.Scheduling.Placement.Strategy != Strategy.Learned) return observers;

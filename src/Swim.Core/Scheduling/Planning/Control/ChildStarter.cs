@@ -67,7 +67,7 @@ internal sealed class ChildStarter(CellStore store, RunWriter writes, ReplanQueu
         return body with
         {
             Name = CellPayloads.Clip($"{parent.Name}/{parent.WrittenIdOf(task)}", WorkflowLimits.NameLengthMax),
-            Level = Math.Max(Math.Max(parent.Level, body.Level), TaskFlow.Level),
+            Level = Math.Max(Math.Max(parent.Level, body.Level), DocumentFormat.ControlFlow),
             Consistency = parent.Consistency,
             OnWinnerChange = body.OnWinnerChange == WinnerChangePolicy.Accept ? parent.OnWinnerChange : body.OnWinnerChange,
             IsInSaga = parent.IsInSaga && parent.Tasks[task].Flow.Section == Section.Tasks,

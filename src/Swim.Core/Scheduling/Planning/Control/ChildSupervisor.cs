@@ -104,7 +104,7 @@ internal sealed class ChildSupervisor(
     {
         if (task is { Flow.Body: null, AtMostOnce: true })
         {
-            if (!outcomes.MayFail(cells, task.Index, status.Generation, status.Attempt)) return;
+            if (!outcomes.TryPermitFailure(cells, task.Index, status.Generation, status.Attempt)) return;
             outcomes.Fail(
                 cells.Id, task.Index, status, "LOST", "The workflow that it returned was lost, and the task may run at most once.");
         }

@@ -185,7 +185,7 @@ internal sealed class ControlFlowPlanner
     {
         var remainingMs = (long)timeout.TotalMilliseconds - AgeMs(cells);
         if (remainingMs > 0) Replans.AddAfter(remainingMs, cells.Id);
-        else if (_holds.MayDecide(cells, HeldDecisions.WholeWorkflow, DecisionKind.Timeout, (ulong)cells.Generation))
+        else if (_holds.TryPermit(cells, HeldDecisions.WholeWorkflow, DecisionKind.Timeout, (ulong)cells.Generation))
             _writes.WriteStop(cells, StopCause.Timeout);
         else return;
         if (_holds.Remove(cells.Id, HeldDecisions.WholeWorkflow, DecisionKind.Timeout)) cells.Run!.TouchAll();

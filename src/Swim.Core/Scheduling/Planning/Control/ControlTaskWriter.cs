@@ -68,7 +68,7 @@ internal sealed class ControlTaskWriter(
         // A lack of memory is this node's own view, unlike the failure of a child, whose tasks have had their checks.
         var lacksMemory = isFinal == true && outcome.Failure is null && !status.State.IsTerminal()
             && writes.Memory.FindResultFailure(cells, outcome.Json.Length) is not null;
-        if (lacksMemory && !outcomes.MayFail(cells, task.Index, status.Generation, status.Attempt)) return false;
+        if (lacksMemory && !outcomes.TryPermitFailure(cells, task.Index, status.Generation, status.Attempt)) return false;
 
         // A finished task keeps its failure, except that a rejection that was sent in time replaces a timeout after a merge.
         if (isFinal == true) Write(cells, task, status, outcome, status.Detail.Token);

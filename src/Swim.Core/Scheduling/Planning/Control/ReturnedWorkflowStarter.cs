@@ -35,7 +35,7 @@ internal sealed class ReturnedWorkflowStarter(
         var body = WorkflowReader.FromCanonical(canonical.Span, turn.Settings.Level).Definition;
         if (store.System.Level.Value < body?.Level) return false;
         if (attempt.Attempt == int.MaxValue) return true;
-        if (body is not null && !holds.MayStartChild(cells, attempt.Task, attempt.Generation, body)) return false;
+        if (body is not null && !holds.TryPermitChild(cells, attempt.Task, attempt.Generation, body)) return false;
         // The number is higher than that of any attempt of the handler, so that late reports from those attempts are ignored.
         var nextAttempt = Math.Max(attempt.Attempt, status?.Attempt ?? 0) + 1;
         var scope = new ValueScope(cells, attempt.Task) { Generation = attempt.Generation, Attempt = nextAttempt };
@@ -50,7 +50,7 @@ internal sealed class ReturnedWorkflowStarter(
             ? new TaskFailure(ReturnedWorkflow.Invalid, $"The workflow that the handler returned {reason}.", false)
             : starter.TryBegin(scope, AsChildOf(task, body!), new ChildInput(1, input), attempt.Generation, inputs);
         if (failure is null) return true;
-        if (!outcomes.MayFail(cells, attempt.Task, attempt.Generation, attempt.Attempt)) return false;
+        if (!outcomes.TryPermitFailure(cells, attempt.Task, attempt.Generation, attempt.Attempt)) return false;
         outcomes.Fail(cells.Id, attempt.Task, handlerStatus, failure.Code, failure.Message);
         return true;
     }

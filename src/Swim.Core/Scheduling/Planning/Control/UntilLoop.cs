@@ -36,7 +36,7 @@ internal sealed class UntilLoop(TurnContext turn, RunWriter writes, TaskOutcomeW
         if (round.State == TaskState.Succeeded || (failure is null && round.State != TaskState.Cancelled))
             StartNextRound(cells, task, round);
         else if (failure is null || round.State.IsTerminal()) return false;
-        else if (outcomes.MayFail(cells, task.Index, round.Generation, round.Attempt))
+        else if (outcomes.TryPermitFailure(cells, task.Index, round.Generation, round.Attempt))
             outcomes.Fail(cells.Id, task.Index, round, failure.Code, failure.Message);
         else return null;
         return false;

@@ -137,7 +137,7 @@ internal sealed class WaitTaskRunner(
         if (status.State.IsTerminal() || wait.DeadlineMs == 0 || store.System.Pause.IsPaused) return;
         var isCritical = cells.Definition!.Tasks[^1].Scheduling.Priority == Priority.Critical;
         if (wait.DeadlineMs > turn.Now.WallMs) replans.AddAfter(wait.DeadlineMs - turn.Now.WallMs, cells.Id, task.Index, isCritical);
-        else if (outcome.Failure is null || holds.MayDecide(cells, task.Index, DecisionKind.Timeout, (ulong)wait.DeadlineMs))
+        else if (outcome.Failure is null || holds.TryPermit(cells, task.Index, DecisionKind.Timeout, (ulong)wait.DeadlineMs))
             controls.TrySettle(cells, task, status, outcome);
     }
 }

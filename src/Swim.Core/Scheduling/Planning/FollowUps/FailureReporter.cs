@@ -33,7 +33,7 @@ internal sealed class FailureReporter(CellStore store, RunWriter writes, ReplanQ
     public void Report(WorkflowCells cells, RunState run)
     {
         if (!FailureReports.IsPending(cells, run)) return;
-        if (!holds.MayDecide(cells, HeldDecisions.WholeWorkflow, DecisionKind.FailureHandler, (ulong)cells.Generation)) return;
+        if (!holds.TryPermit(cells, HeldDecisions.WholeWorkflow, DecisionKind.FailureHandler, (ulong)cells.Generation)) return;
         if (cells.Submission!.Options is { } options && WorkerTool.Is(options.FailureHandler))
             StoreReport(SubmissionOf(cells, run, options));
         writes.Write(new CellKey(cells.Id, CellKind.FailureReported, FailureReports.KeyOf(cells)), CellPayloads.Empty);
@@ -99,7 +99,7 @@ internal sealed class FailureReporter(CellStore store, RunWriter writes, ReplanQ
     // The document only refers to the values, which are passed as the input. User text in the input is never interpreted as a reference.
     private static JsonObject DocumentOf(string tool, JsonObject failure) => new()
     {
-        ["$level"] = WorkerTool.Level,
+        ["$level"] = DocumentFormat.Workers,
         ["name"] = tool,
         ["tasks"] = new JsonArray(new JsonObject
         {

@@ -33,7 +33,7 @@ internal sealed class Breaker(BreakerRule rule, Action<BreakerState> onTransitio
     public long ProbeTicks(bool isRetry) => isRetry ? _retryProbeTicks : _firstAttemptProbeTicks;
 
     /// <summary>Returns true if an attempt may be claimed now. An open breaker whose pause has ended becomes half-open.</summary>
-    public bool Allows(Now now, bool isRetry = false)
+    public bool TryPass(Now now, bool isRetry = false)
     {
         if (State == BreakerState.Closed) return true;
         if (now.Ticks < ProbeTicks(isRetry)) return false;

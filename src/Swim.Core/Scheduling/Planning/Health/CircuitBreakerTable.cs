@@ -27,9 +27,9 @@ internal sealed class CircuitBreakerTable(TurnContext turn, DeadlineQueue timers
     public IEnumerable<TaskRef> BlockedTasks => _blockedTasks.Keys;
 
     /// <summary>Returns true if the task has no breaker, or its breaker allows the attempt.</summary>
-    public bool Allows(ResolvedTaskOptions options, int attempt) =>
+    public bool TryPass(ResolvedTaskOptions options, int attempt) =>
         FindOrCreate(options.Breaker) is not { } entry
-            || entry.Breaker.Allows(turn.Now, isRetry: attempt > 1 && entry.Probe != options.Ref);
+            || entry.Breaker.TryPass(turn.Now, isRetry: attempt > 1 && entry.Probe != options.Ref);
 
     /// <summary>Blocks a task until its breaker closes or chooses it as a probe. The caller has released the task's limits.</summary>
     public void Block(ResolvedTaskOptions options, int attempt)
@@ -121,7 +121,7 @@ internal sealed class CircuitBreakerTable(TurnContext turn, DeadlineQueue timers
     private void Wake(Entry entry)
     {
         entry.LastUsedTicks = turn.Now.Ticks;
-        while (entry.Waiting.First is { } first && entry.Breaker.Allows(turn.Now, first.IsRetry))
+        while (entry.Waiting.First is { } first && entry.Breaker.TryPass(turn.Now, first.IsRetry))
         {
             var task = (entry.Breaker.State == BreakerState.Closed ? first : entry.Waiting.ChooseProbe()).Task;
             entry.Probe = task;

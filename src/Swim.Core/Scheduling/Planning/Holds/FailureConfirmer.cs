@@ -50,7 +50,7 @@ internal sealed class FailureConfirmer(
     /// </summary>
     public bool TryPassFinalCheck(WorkflowCells cells, int task, int generation, int attempt, bool mayStillRun)
     {
-        if (!outcomes.MayFail(cells, task, generation, attempt)) return false;
+        if (!outcomes.TryPermitFailure(cells, task, generation, attempt)) return false;
         if (!mayStillRun || holds.Find(cells.Id, task, DecisionKind.Failure) is not { Check.PassedTicks: { } passed } decision) return true;
         var remaining = QuietPeriod - turn.Now.Since(Math.Max(passed, decision.LastHeartbeatTicks));
         if (remaining > TimeSpan.Zero) waiting.Timers.Add(new TaskRef(cells.Id, task), remaining);

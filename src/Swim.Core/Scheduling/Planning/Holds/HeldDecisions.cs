@@ -68,16 +68,16 @@ internal sealed class HeldDecisions(TurnContext turn, CellStore store, QuorumChe
         || (cells.Method is null && kind is DecisionKind.Failure or DecisionKind.Timeout or DecisionKind.Cancellation));
 
     /// <summary>Returns true if the decision may be made now. Otherwise, begins a check, which has the task planned again.</summary>
-    public bool MayDecide(WorkflowCells cells, int task, DecisionKind kind, ulong facts) =>
+    public bool TryPermit(WorkflowCells cells, int task, DecisionKind kind, ulong facts) =>
         !NeedsCheck(cells, kind) || TryRelease(Hold(cells, task, kind, facts));
 
     /// <summary>
     /// Returns true if a task may start its child now. A minority's child could replace the majority's, in which an
     /// <c>at_most_once</c> task has already run.
     /// </summary>
-    public bool MayStartChild(WorkflowCells cells, int task, int generation, WorkflowDefinition body) =>
+    public bool TryPermitChild(WorkflowCells cells, int task, int generation, WorkflowDefinition body) =>
         !NeedsCheck(cells, DecisionKind.Claim) || !body.AllTasks.Any(static inner => inner.AtMostOnce)
-        || MayDecide(cells, task, DecisionKind.Claim, (ulong)generation);
+        || TryPermit(cells, task, DecisionKind.Claim, (ulong)generation);
 
     /// <summary>Returns the held decision, and begins its check unless one has begun for the same facts on this ring.</summary>
     public HeldDecision Hold(WorkflowCells cells, int task, DecisionKind kind, ulong facts, bool needsAll = false)

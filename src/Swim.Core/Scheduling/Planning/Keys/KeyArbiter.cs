@@ -79,13 +79,6 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
         || (holds.Find(loser.Id, HeldDecisions.WholeWorkflow, DecisionKind.Key) is { HasPassed: true } decision
             && !UnsettledMembers(decision).Any());
 
-    /// <summary>Calls <see cref="ConfirmLoss"/>, and returns <see cref="IsLossConfirmed"/>.</summary>
-    public bool MayCancel(WorkflowCells loser, WorkflowId holder)
-    {
-        ConfirmLoss(loser, holder);
-        return IsLossConfirmed(loser, holder);
-    }
-
     private static bool IsGenerated(string key) => GeneratedKeyFormat.Matches(key)
         || Array.Exists(GeneratedPrefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal));
 

@@ -25,7 +25,8 @@ internal sealed class KeyPlanner(
         if (cells is not { Phase: WorkflowPhase.Active, Run: { } run, SupersededBy: { } holder } || run.Outcome.IsTerminal()) return;
         // A workflow method may have started on other owners, so it yields only if the conflicting run is known to have started.
         if (run.Method is not null && !cells.AwaitsKey && store.Find(holder)?.HasCommittedEntry != true) return;
-        if (!keys.MayCancel(cells, holder))
+        keys.ConfirmLoss(cells, holder);
+        if (!keys.IsLossConfirmed(cells, holder))
         {
             replans.AddAfter(KeyArbiter.LoserPollMs, cells.Id, HeldDecisions.WholeWorkflow);
             return;

@@ -28,13 +28,13 @@ internal static class MethodTree
 
         /// <summary>The top-level workflow if that is the run of a workflow method, and otherwise null.</summary>
         public WorkflowCells? MethodRoot =>
-            cells.Level >= JournalLimits.Level && cells.Root is { Definition.Kind: WorkflowKind.Method } root ? root : null;
+            cells.Level >= DocumentFormat.Methods && cells.Root is { Definition.Kind: WorkflowKind.Method } root ? root : null;
 
         /// <summary>
         /// True for a child workflow that runs a call of a workflow method. A compensation, which has a nonzero <c>Lineage.Covers</c>,
         /// isn't a step.
         /// </summary>
-        public bool IsStep => cells is { Lineage.Covers: 0, Level: >= JournalLimits.Level, Parent.Definition.Kind: WorkflowKind.Method };
+        public bool IsStep => cells is { Lineage.Covers: 0, Level: >= DocumentFormat.Methods, Parent.Definition.Kind: WorkflowKind.Method };
 
         /// <summary>True for a step that runs another workflow method or a flow. Such a step is a saga of its own.</summary>
         public bool IsCalledWorkflow => cells is { Lineage.BeginsSaga: true, Definition.Group.Kind: GroupKind.Run };

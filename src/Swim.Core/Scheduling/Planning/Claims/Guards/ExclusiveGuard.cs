@@ -71,7 +71,7 @@ internal sealed class ExclusiveGuard(TurnContext turn, RunWriter writes, HeldDec
         {
             // During an outage, each proposal would only keep a slot from other tasks.
             Right.NotProposed when !holds.Checker.IsStalled(next.Cells.Bucket)
-                || holds.MayDecide(next.Cells, next.Task.Index, DecisionKind.Claim, facts: 0) => AdmissionResult.Admitted,
+                || holds.TryPermit(next.Cells, next.Task.Index, DecisionKind.Claim, facts: 0) => AdmissionResult.Admitted,
             Right.Contested => AreRivalsOverdue(next) ? new() { Failure = Undecidable } : new(HoldReason.RivalProposal),
             Right.Taken => new() { Failure = StartedInRivalChild },
             _ => new(HoldReason.QuorumCheck),
