@@ -10,9 +10,6 @@ namespace Swim.Core.Workflows.Tools;
 /// </summary>
 internal static class WorkerTool
 {
-    /// <summary>The language level that introduced workers.</summary>
-    public const int Level = 1;
-
     /// <summary>Describes a valid name of a pool, task or capability, for the end of an error message.</summary>
     public const string NameRule = "1 to 64 letters, digits, '_', '-' and '.'";
 

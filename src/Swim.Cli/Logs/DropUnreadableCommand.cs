@@ -43,7 +43,9 @@ internal sealed class DropUnreadableCommand(CommandRunner runner, Terminal termi
 
     private long Drop(string directory, bool isOnlyOwner)
     {
-        if (inspect(directory) is not { Faults: [], Owner: { } owner })
+        var report = inspect(directory);
+        if (report.Faults.FirstOrDefault(static fault => fault.RefusesStart) is { } fatal) throw new BadInputException(fatal.Message);
+        if (report is not { Faults: [], Owner: { } owner })
             throw new BadInputException(
                 $"The log or checkpoint in {directory} is damaged; 'swim log verify' shows where. Start the node to repair it first.");
         try

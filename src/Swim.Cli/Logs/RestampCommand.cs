@@ -38,7 +38,9 @@ internal sealed class RestampCommand(CommandRunner runner, Terminal terminal, Fu
 
     private Restamped Restamp(string directory)
     {
-        if (verify(directory) is not { Faults: [], Owner: { } owner })
+        var report = verify(directory);
+        if (report.Faults.FirstOrDefault(static fault => fault.RefusesStart) is { } fatal) throw new BadInputException(fatal.Message);
+        if (report is not { Faults: [], Owner: { } owner })
             throw new BadInputException($"{directory} is damaged; 'swim log verify' shows where. Start the node to repair it first.");
         try
         {

@@ -22,7 +22,7 @@ internal static class LevelRequirements
     /// </summary>
     public static Refused? CheckActive(int required, int active)
     {
-        if (required <= Math.Max(active, LanguageLevel.Minimum)) return null;
+        if (required <= Math.Max(active, ClusterVersion.Minimum)) return null;
         return new Refused(RefusalReason.FailedPrecondition, "MEMBER_TOO_OLD",
             $"This feature needs language level {required}, which the cluster doesn't use yet. Upgrade all nodes to the new release first, "
             + "and then run 'swim level raise'.");
@@ -44,7 +44,7 @@ internal static class LevelRequirements
     public static Refused? CheckCanStore(TurnContext turn, CellStore store, BucketCommand command)
     {
         var level = command.RequiredLevel;
-        return level <= store.System.Level.Value ? null : new Refused(
+        return store.System.Level.IsActive(level) ? null : new Refused(
             RefusalReason.Unavailable, "LEVEL_NOT_YET_HERE",
             $"Member {turn.Placement.NameOf(turn.Self)} has not heard yet that the cluster uses language level {level}. Try again.");
     }

@@ -53,7 +53,8 @@ internal sealed class SystemHandler(
     public Reply? Serve(CommandOrigin caller, RaiseLevelCommand command)
     {
         if (NotOwnerRejection is { } rejection) return rejection;
-        if (command.Level > store.System.Level.Value && LevelRequirements.CheckMembers(turn, command.Level) is { } tooOld) return tooOld;
+        if (!store.System.Level.IsActive(command.Level) && LevelRequirements.CheckMembers(turn, command.Level) is { } tooOld)
+            return tooOld;
 
         // The minimum level is active even before its cell exists, but the reply says how durable that cell is.
         if (store.System.Level.Stored < command.Level) WriteMarker(SystemCells.KeyOfLevel(command.Level));

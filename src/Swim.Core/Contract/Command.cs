@@ -31,9 +31,9 @@ public abstract record BucketCommand : Command
 
     /// <summary>
     /// The language level that must be active before the command's data is stored. Override it for data that a member at
-    /// <see cref="LanguageLevel.Minimum"/> would misread, and call <c>LevelRequirements.CheckCanStore</c> where the command is served.
+    /// <see cref="ClusterVersion.Minimum"/> would misread, and call <c>LevelRequirements.CheckCanStore</c> where the command is served.
     /// </summary>
-    internal virtual int RequiredLevel => LanguageLevel.Minimum;
+    internal virtual int RequiredLevel => ClusterVersion.Minimum;
 
     /// <summary>The owner to try before the others, provided that it is an acting owner of the bucket.</summary>
     internal virtual NodeId PreferredOwner => NodeId.None;

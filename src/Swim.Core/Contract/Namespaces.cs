@@ -16,9 +16,6 @@ public sealed record NamespaceLimits(string Name, long Workflows = 0, long Queue
     /// <summary>The maximum number of namespaces with limits. Every member stores all of them.</summary>
     public const int CountMax = 1_000;
 
-    /// <summary>The language level (feature version) that introduced namespace limits.</summary>
-    internal const int Level = 2;
-
     internal bool HasAnyLimit => Workflows > 0 || Queued > 0 || Rate > 0;
 
     /// <summary>

@@ -10,12 +10,6 @@ namespace Swim.Core.Contract;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Principal(string Name, string GrantsText)
 {
-    /// <summary>
-    /// The language level (feature version) from which nodes can read messages that contain a principal. Using principals doesn't raise the
-    /// cluster's level, because older nodes receive those messages without the principal, and store the related data without reading it.
-    /// </summary>
-    public const int Level = 2;
-
     private const int TextBytesMax = 1_024;
 
     /// <summary>The permissions that the caller had at the time of the command.</summary>

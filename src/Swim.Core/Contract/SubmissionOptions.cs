@@ -29,9 +29,6 @@ internal enum KeyPolicy : byte
 /// </summary>
 internal sealed record SubmissionOptions
 {
-    /// <summary>The language level (feature version) that introduced these options.</summary>
-    public const int Level = LanguageLevel.OfLongOperation;
-
     /// <summary>The maximum number of headers.</summary>
     public const int HeadersMax = 64;
 

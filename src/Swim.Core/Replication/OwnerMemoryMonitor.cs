@@ -14,9 +14,6 @@ namespace Swim.Core.Replication;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MemoryReport(long Bytes, long HeldBytes) : PeerMessage
 {
-    /// <summary>The lowest language level of nodes that understand this message.</summary>
-    public const int Level = 3;
-
     /// <summary>Gets a value indicating whether the sender's disk has only the space left that deletion needs.</summary>
     public bool IsDiskShort { get; init; }
 

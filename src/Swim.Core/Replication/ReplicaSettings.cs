@@ -72,8 +72,11 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
     /// </summary>
     internal bool HasPendingOrigin { get; init; }
 
-    /// <summary>The language level (feature version) that this node supports. Only tests and the simulator change it.</summary>
-    internal int Level { get; init; } = LanguageLevel.Spoken;
+    /// <summary>The language level that this node supports. Only tests and the simulator change it.</summary>
+    internal int Level { get; init; } = ClusterVersion.Latest;
+
+    /// <summary>False only in tests, to produce data without a cluster origin, as releases before 0.5 stored it.</summary>
+    internal bool WritesOrigins { get; init; } = true;
 
     /// <summary>
     /// The settings for raising the cluster's language level automatically. With the default, null, only commands raise the level.

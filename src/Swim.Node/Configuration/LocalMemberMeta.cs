@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using System.Globalization;
 using System.Net;
 using Swim.Core.Membership;
@@ -28,7 +29,7 @@ internal static class LocalMemberMeta
             CentreShare = CentreShareOf(options),
             IsEphemeral = options.Ephemeral,
             Versions = PacketVersions.Spoken,
-            Level = LanguageLevel.Spoken,
+            Level = ClusterVersion.Latest,
             HoldsLevel = !options.AutoRaiseLevel,
             Links = new LinkReport(),
         };

@@ -16,7 +16,6 @@ namespace Swim.Node.Grpc;
 internal sealed class BreakerCloser(NodeParts parts, ServerCallContext context)
 {
     private const string NoResponse = "It did not respond. Try again.";
-    private const string TooOld = "Its version is older than 0.7. Restart it to close its circuit breakers.";
     private const string Down = "It is down or unreachable. If it restarts, its circuit breakers are closed.";
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
@@ -80,7 +79,6 @@ internal sealed class BreakerCloser(NodeParts parts, ServerCallContext context)
     private async Task<MemberBreaker> CloseOnAsync(MemberRecord member, CloseBreakerRequest request)
     {
         if (!member.IsLive) return Missed(member, Down);
-        if (member.Meta.Level < LanguageLevel.OfQuorumChecks) return Missed(member, TooOld);
         try
         {
             using var call = new Cluster.ClusterClient(parts.InvokerOf(member))
@@ -89,9 +87,9 @@ internal sealed class BreakerCloser(NodeParts parts, ServerCallContext context)
             return (await call.ConfigureAwait(false)).Members.FirstOrDefault(result => result.NodeId == $"{member.Id}")
                 ?? Missed(member, NoResponse);
         }
-        catch (RpcException failure)
+        catch (RpcException)
         {
-            return Missed(member, failure.StatusCode == StatusCode.Unimplemented ? TooOld : NoResponse);
+            return Missed(member, NoResponse);
         }
     }
 

@@ -62,11 +62,9 @@ internal static class DeclarationCollector
                 .ListDeclarationsAsync(request, null, DateTime.UtcNow + CallTimeout, cancel);
             return await call.ConfigureAwait(false);
         }
-        catch (RpcException failure)
+        catch (RpcException)
         {
-            // With TLS, an older node treats an unknown method as one for users, and rejects the call with a different status.
-            var isOlder = failure.StatusCode == StatusCode.Unimplemented || member.Meta.Level < node.FindMember(node.Self)?.Meta.Level;
-            return new() { Incomplete = $"Member {member.Meta.Name} {(isOlder ? "has an older version" : "did not answer")}." };
+            return new() { Incomplete = $"Member {member.Meta.Name} did not answer." };
         }
     }
 }

@@ -62,7 +62,6 @@ internal sealed class ElectionRound(NodeParts parts, CancellationToken cancel)
     {
         if (member.Id == parts.Self) return CastLocalVote().Voters[0];
         var noResponse = new Voter { NodeId = $"{member.Id}", Name = member.Meta.Name, Problem = "It does not answer." };
-        if (member.Meta.Level < LanguageLevel.OfCentre) return new Voter(noResponse) { Problem = "Its version is older than 0.4." };
         var deadline = DateTime.UtcNow + CallTimeout;
         try
         {

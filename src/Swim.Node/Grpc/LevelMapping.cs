@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Ownership;
@@ -12,11 +13,11 @@ internal static class LevelMapping
     public static V1.GetLevelResponse ToProto(Placement placement, ReplicaCore replica)
     {
         var members = placement.OtherHolders.Append(placement.Self).Order().Select(placement.Find).OfType<MemberRecord>();
-        var isPending = replica.ClusterLevel < LanguageLevel.Spoken;
+        var isPending = replica.ClusterLevel < ClusterVersion.Latest;
         return new V1.GetLevelResponse
         {
             Level = replica.ClusterLevel,
-            SupportedLevel = LanguageLevel.Spoken,
+            SupportedLevel = ClusterVersion.Latest,
             RemainingMs = (long)(replica.TimeUntilLevelRises?.TotalMilliseconds ?? 0),
             Members =
             {
@@ -33,5 +34,5 @@ internal static class LevelMapping
     }
 
     private static V1.LevelHold HoldOf(MemberMeta meta) =>
-        meta.Level < LanguageLevel.Spoken ? V1.LevelHold.OlderRelease : meta.HoldsLevel ? V1.LevelHold.Setting : V1.LevelHold.Unspecified;
+        meta.Level < ClusterVersion.Latest ? V1.LevelHold.OlderRelease : meta.HoldsLevel ? V1.LevelHold.Setting : V1.LevelHold.Unspecified;
 }

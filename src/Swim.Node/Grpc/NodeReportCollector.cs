@@ -16,7 +16,6 @@ namespace Swim.Node.Grpc;
 internal sealed class NodeReportCollector(NodeParts parts, string @namespace, StatisticsPeriod period, ServerCallContext context)
 {
     private const int ListedMax = 100;
-    private const int ReportsLanguageLevel = 3;
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
 
     public static string Version { get; } = typeof(NodeReportCollector).Assembly.GetName().Version!.ToString(3);
@@ -93,7 +92,6 @@ internal sealed class NodeReportCollector(NodeParts parts, string @namespace, St
     private async Task<NodeReport> QueryMemberAsync(MemberRecord member)
     {
         var noResponse = new NodeReport { NodeId = $"{member.Id}", Problem = "It does not answer." };
-        if (member.Meta.Level < ReportsLanguageLevel) return new NodeReport(noResponse) { Problem = "Its version is older than 0.4." };
 
         // The call would only delay the other reports until it timed out.
         if (parts.Membership.Links.BrokenLinks.Any(link => link.From.Id == parts.Self && link.To.Id == member.Id))

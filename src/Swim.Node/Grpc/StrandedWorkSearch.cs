@@ -88,8 +88,6 @@ internal sealed class StrandedWorkSearch(NodeParts parts, NodeId departing)
     private async Task<FindStrandedResponse?> AskAsync(MemberRecord member, DateTime deadline, CancellationToken cancel)
     {
         if (member.Id == parts.Self) return await SearchLocallyAsync(cancel).ConfigureAwait(false);
-        // Older releases don't have the method.
-        if (member.Meta.Level < LanguageLevel.OfQuorumChecks) return null;
         try
         {
             using var call = new Cluster.ClusterClient(parts.InvokerOf(member))

@@ -219,7 +219,7 @@ internal sealed class MembershipLoop : IDisposable
     }
 
     /// <summary>
-    /// Passes on the cluster's language level, the feature version that members must support. This can be called before
+    /// Passes on the cluster's language level. This can be called before
     /// <see cref="Start"/>.
     /// </summary>
     public void OnLevelRaised(int level) => _loop.Post(now =>

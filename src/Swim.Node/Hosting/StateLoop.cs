@@ -261,14 +261,14 @@ internal sealed class StateLoop : IDisposable
     /// <summary>Raised with the list of all removed members whenever this node learns of a removal.</summary>
     public event Action<IReadOnlyList<Removal>>? Removed;
 
-    /// <summary>Raised when the cluster's language level, the feature version that all members must support, has increased.</summary>
+    /// <summary>Raised when the cluster's language level has increased.</summary>
     public event Action<int>? LevelRaised;
 
     /// <summary>Called with the stored language level before each record is appended. See <see cref="CellLog.RequireLevel"/>.</summary>
     public Action<int>? RequireLogLevel { get; set; }
 
     /// <summary>The language level that the cluster uses.</summary>
-    public int Level { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+    public int Level { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = ClusterVersion.Minimum;
 
     /// <summary>Raised for the core's notices about clock problems and flapping members.</summary>
     public event Action<Notice>? MemberNoticeRaised;

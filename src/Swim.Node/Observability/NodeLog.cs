@@ -77,8 +77,6 @@ internal sealed partial class NodeLog(ILogger logger)
             case CallsAwaitCleanup m: Work.CallsAwaitCleanup(m.Workflow, m.Count, m.FirstName, m.Child); break;
             case MessageRejected m: Work.MessageRejected(m.Workflow, m.Name, m.Code, m.Reason); break;
             case MessageDelayed m: Work.MessageDelayed(m.Workflow, m.Name, m.Code, m.Reason); break;
-            case LimitsNotEnforced m: Pools.LimitsNotEnforced(m.Member); break;
-            case CompensationLeftWithRun m: Work.CompensationLeftWithRun(m.Workflow, m.Name); break;
             case BreakerMoved m: Pools.BreakerMoved(m.Category, m.Namespace, m.State); break;
             case WorkerBreakerMoved m: Pools.WorkerBreakerMoved(m.Worker, m.Pool, m.State); break;
             case RollbackBegun m: Work.RollsBack(m.Workflow, m.Element.Length == 0 ? "its effects" : m.Element); break;

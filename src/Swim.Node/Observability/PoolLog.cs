@@ -31,12 +31,6 @@ internal sealed partial class PoolLog(ILogger logger)
     [LoggerMessage(1150, LogLevel.Warning, "The circuit breaker {Category} in namespace {Namespace} is {State}")]
     public partial void BreakerMoved(string category, string @namespace, BreakerState state);
 
-    /// <summary>A member is too old to enforce the limits that workers declare. Upgrade it.</summary>
-    [LoggerMessage(1251, LogLevel.Warning,
-        "Member {Name} is older than version 0.7, so the tasks that it schedules have only the limits that were stored with them. To "
-        + "enforce the limits of handlers everywhere, upgrade it")]
-    public partial void LimitsNotEnforced(string name);
-
     /// <summary>A worker's circuit breaker changed state. Logged by the node that the worker is connected to.</summary>
     [LoggerMessage(1151, LogLevel.Warning, "The circuit breaker of worker {Worker} for pool {Pool} is {State}")]
     public partial void WorkerBreakerMoved(string worker, string pool, BreakerState state);

@@ -154,15 +154,6 @@ internal sealed partial class WorkLog(ILogger logger)
     public partial void MessageDelayed(WorkflowId workflow, string name, string code, string reason);
 
     /// <summary>
-    /// A request's compensation stays with its run, because the cluster
-    /// <see href="docs/operations/upgrading.md#while-060-nodes-remain">can't rise to language level 6</see> yet.
-    /// </summary>
-    [LoggerMessage(1237, LogLevel.Warning,
-        "Workflow {Workflow} called '{Name}' with a compensation while it handled a request. Below language level 6, such a step is "
-        + "compensated if the run fails or is cancelled, and not if the request fails. Finish the upgrade, and run 'swim level raise'")]
-    public partial void CompensationLeftWithRun(WorkflowId workflow, string name);
-
-    /// <summary>
     /// A run <see href="docs/guide/entities.md#continue-as-a-new-run">carried over signals</see> for the second time, because the method
     /// never waited for them. Check the signal's name.
     /// </summary>

@@ -86,7 +86,7 @@ internal sealed class PoolCheck(IApiNode node, HandlerScope scope)
     {
         var unconfirmed = UnconfirmedNeeds(definition).Take(NamedMax).ToList();
         if (unconfirmed.Count == 0) return [];
-        var members = node.Members.Where(static member => member.IsLive && member.Meta.Level >= WorkerTool.Level);
+        var members = node.Members.Where(static member => member.IsLive);
         var responses = await Task.WhenAll(members.Select(member => ListWorkersOfAsync(member, cancel))).ConfigureAwait(false);
         var pools = responses.SelectMany(static groups => groups).ToLookup(static group => group.Pool);
         return unconfirmed.Select(need => (need.Tool, Reason: DescribeUnknownTool(need, pools)))

@@ -378,7 +378,7 @@ public sealed class NodeHost : IAsyncDisposable
     private void OnLevelRaised(int level)
     {
         _membership.OnLevelRaised(level);
-        if (level <= LanguageLevel.Spoken) return;
+        if (level <= ClusterVersion.Latest) return;
         _isOutdated = true;
         OnFatal(ReleaseCheck.TooNew(level));
     }
@@ -407,7 +407,7 @@ public sealed class NodeHost : IAsyncDisposable
             Epoch = identity.Epoch,
             Meta = meta,
             ClusterId = clusterId,
-            ClusterLevel = LanguageLevel.Minimum,
+            ClusterLevel = ClusterVersion.Minimum,
             Seeds = [.. _options.Seeds.Select(static seed => seed.ToString())],
             HasDiscovery = _options.Discovery is not null,
             // Without seeds, discovery decides whether a new node may start a cluster on its own.

@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Core.Cells;
 using Swim.Core.Membership;
@@ -31,28 +32,28 @@ internal static class ReleaseCheck
         var members = SavedMembersOf(disk);
 
         // The stored level is read only if the members give a reason, because that replays the whole log.
-        if (members.Any(static member => member.Meta.Level > LanguageLevel.Spoken)) ThrowIfTooNew(StoredLevelOf(disk));
-        var outdated = members.FindAll(static member => member.Meta.Level < LanguageLevel.Minimum);
+        if (members.Any(static member => member.Meta.Level > ClusterVersion.Latest)) ThrowIfTooNew(StoredLevelOf(disk));
+        var outdated = members.FindAll(static member => member.Meta.Level < ClusterVersion.Minimum);
         if (members.Count > 0 && outdated.Count == 0) return;
         var addresses = outdated.Where(member => member.Id != self).Select(static member => member.Meta.GrpcAddress);
         if (await FindOutdatedNodeAsync(options, addresses, cancel).ConfigureAwait(false) is not { } node) return;
 
         // Once the cluster is at the minimum level, it is the other node that stays out.
-        if (StoredLevelOf(disk) >= LanguageLevel.Minimum) return;
+        if (StoredLevelOf(disk) >= ClusterVersion.Minimum) return;
         throw new IOException(
             $"Node {node.Name} at {node.GrpcAddress} runs a release of Swim with language level {node.Level}, and can't share a cluster "
-            + $"with this release, which needs level {LanguageLevel.Minimum}. Stop all nodes before you start the first upgraded node, or "
+            + $"with this release, which needs level {ClusterVersion.Minimum}. Stop all nodes before you start the first upgraded node, or "
             + "upgrade all nodes to 0.7.0 first. The data directory is unchanged.");
     }
 
     /// <summary>Returns the error for a node whose cluster uses a higher language level than this release supports.</summary>
     public static IOException TooNew(int level) => new(
         $"This node's data belongs to a cluster that uses language level {level}, and this release of Swim supports only level "
-        + $"{LanguageLevel.Spoken}. Upgrade this node, and start it with the same data directory.");
+        + $"{ClusterVersion.Latest}. Upgrade this node, and start it with the same data directory.");
 
     public static void ThrowIfTooNew(int level)
     {
-        if (level > LanguageLevel.Spoken) throw TooNew(level);
+        if (level > ClusterVersion.Latest) throw TooNew(level);
     }
 
     private static List<MemberRecord> SavedMembersOf(IDisk? disk) =>
@@ -85,7 +86,7 @@ internal static class ReleaseCheck
             var responses = await Task.WhenAll(addresses.Select(address => CallAsync(client, address, probe.Request, cancel)))
                 .ConfigureAwait(false);
             return responses.SelectMany(static bodies => bodies).Select(probe.Read)
-                .FirstOrDefault(static meta => meta?.Level < LanguageLevel.Minimum);
+                .FirstOrDefault(static meta => meta?.Level < ClusterVersion.Minimum);
         }
         finally
         {

@@ -65,7 +65,7 @@ internal sealed class WarmUp(int nodes, string document, string format)
             _kernels[node] = new StateKernel(node, new ReplicaCore(new ReplicaSettings(node, 1), new Prng(number)), new SchedulerCore(4));
         }
 
-        var meta = new MemberMeta("n", "h", 1, 2, 3, "", 4) { Level = LanguageLevel.Spoken };
+        var meta = new MemberMeta("n", "h", 1, 2, 3, "", 4) { Level = ClusterVersion.Latest };
         var members =
             _kernels.Keys.ToImmutableSortedDictionary(static id => id, id => new MemberRecord(id, 1, 0, MemberState.Alive, meta));
         foreach (var kernel in _kernels.Values)

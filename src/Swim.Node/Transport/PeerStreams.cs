@@ -28,7 +28,7 @@ internal sealed class PeerStreams(
     /// <summary>The message with which a node rejects a call from another cluster. It is the same in every release.</summary>
     public const string OtherClusterMessage = "Only nodes of this cluster may call.";
 
-    /// <summary>The header that holds the intended recipient's node ID. Nodes before version 0.4 don't send it.</summary>
+    /// <summary>The header that holds the intended recipient's node ID.</summary>
     public const string RecipientHeader = "swim-recipient-id";
 
     private readonly Dictionary<(NodeId Peer, string Address, PeerLane Lane), PeerStream> _streams = [];

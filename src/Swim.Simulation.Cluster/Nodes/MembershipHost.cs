@@ -86,7 +86,7 @@ internal sealed class MembershipHost
     /// <summary>Passes the cluster's language level from the state core to the membership core.</summary>
     public void OnLevelRaised(int level)
     {
-        if (level > LanguageLevel.Minimum) RunCore((now, outbox) => _core.OnLevelRaised(now, level, outbox));
+        if (level > ClusterVersion.Minimum) RunCore((now, outbox) => _core.OnLevelRaised(now, level, outbox));
     }
 
     /// <summary>Announces that this node is leaving, so that it no longer owns any bucket.</summary>
@@ -281,7 +281,7 @@ internal sealed class MembershipHost
             Epoch = Epoch,
             Meta = _setup.Meta with { StateSince = _stateSince },
             ClusterId = _setup.ClusterId,
-            ClusterLevel = LanguageLevel.Minimum,
+            ClusterLevel = ClusterVersion.Minimum,
             Seeds = _setup.Seeds,
             InitialMembers = _setup.InitialMembers,
             WasMember = wasMember,

@@ -52,7 +52,7 @@ internal sealed record NodeSetup(
 
         // The arguments after the three ports are the zone and the number of task slots, which is from 2 to 8.
         var meta =
-            new MemberMeta($"n{index}", HostOf(index), GrpcPort, 7401, 7402, zone, 2 + prng.Next(7)) { Level = LanguageLevel.Spoken };
+            new MemberMeta($"n{index}", HostOf(index), GrpcPort, 7401, 7402, zone, 2 + prng.Next(7)) { Level = ClusterVersion.Latest };
         var seeds = Enumerable.Range(0, Math.Min(SeedNodes, nodes)).Where(seed => seed != index || nodes == 1)
             .Select(AddressOf).ToArray();
         var syncMax = prng.Chance(100) ? TimeSpan.FromMilliseconds(20) : TimeSpan.FromMilliseconds(2);

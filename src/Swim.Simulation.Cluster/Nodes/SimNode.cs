@@ -229,7 +229,7 @@ public sealed class SimNode : IReceiver
         set => _setup = _setup with { Meta = _setup.Meta with { CentreShare = value } };
     }
 
-    /// <summary>The language level (feature version) that the node supports, or will support after its next start.</summary>
+    /// <summary>The language level that the node supports, or will support after its next start.</summary>
     public int Level => _setup.Meta.Level;
 
     /// <summary>Makes the node support the given language level from its next start on.</summary>

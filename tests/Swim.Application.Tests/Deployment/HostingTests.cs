@@ -77,7 +77,7 @@ public sealed class HostingTests
         await CheckAsync();
 
         Assert.Equal(0, (await app.Client.RaiseLevelAsync()).PreviousLevel);
-        await Instance.UntilAsync("the level is raised", () => app.Node.Parts.ClusterLevel == Core.Workflows.LanguageLevel.Spoken);
+        await Instance.UntilAsync("the level is raised", () => app.Node.Parts.ClusterLevel == Core.Primitives.ClusterVersion.Latest);
 
         await CheckAsync();
         await app.Client.CreateScheduleAsync(new() { Name = "nightly", Cron = "@yearly", Document = "tasks: [{ id: a, tool: 'shop:a' }]" });

@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using Swim.Core.Workflows;
@@ -11,7 +12,7 @@ namespace Swim.Client.Tests.Cli;
 [Trait("Speed", "Slow")]
 public sealed class LevelCommandTests : IDisposable
 {
-    private const int Newest = LanguageLevel.Spoken;
+    private const int Newest = ClusterVersion.Latest;
 
     private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("swim-level-");
 
@@ -28,33 +29,18 @@ public sealed class LevelCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_new_node_with_seeds_waits_for_a_minute()
-    {
-        await using var other = await NodeHost.StartAsync(Options("other") with { Cluster = "other" });
-        var options = Options("a") with { Seeds = [new("127.0.0.1", other.GrpcPort)], Bootstrap = true };
-        await using var node = await NodeHost.StartAsync(options);
-
-        Assert.Matches($@"uses language level 0\.\s+It rises to {Newest} after \d+ s of running", await RunAsync(node, "level"));
-    }
-
-    [Fact]
-    public async Task The_setting_holds_the_level_back_until_the_command_raises_it()
+    public async Task The_setting_does_not_hold_the_level_below_the_minimum()
     {
         await using var node = await NodeHost.StartAsync(Options("a") with { AutoRaiseLevel = false });
 
-        var shown = await RunAsync(node, "level");
-        Assert.Matches(@"uses language level 0\.\s+AutoRaiseLevel holds it back.* after 168 hours", shown);
-        Assert.Matches($"ALIVE +{Newest} +AutoRaiseLevel is false", shown);
-        Assert.Equal($"The language level is raised from 0 to {Newest}.", (await RunAsync(node, "level", "raise")).Trim());
-        Assert.Equal(Newest, (int?)JsonNode.Parse(await RunAsync(node, "level", "-o", "json"))!["level"]);
+        Assert.Matches($"ALIVE +{Newest} +AutoRaiseLevel is false", await RunAsync(node, "level"));
+        Assert.Equal(ClusterVersion.Minimum, (int?)JsonNode.Parse(await RunAsync(node, "level", "-o", "json"))!["level"]);
     }
 
     [Fact]
-    public async Task A_cluster_with_data_counts_down_a_week_and_can_be_raised_over_http()
+    public async Task The_level_can_be_raised_over_http()
     {
-        await using (var held = await NodeHost.StartAsync(Options("a") with { AutoRaiseLevel = false })) await RunAsync(held, "level");
         await using var node = await NodeHost.StartAsync(Options("a"));
-        Assert.Contains($"It rises to {Newest} after 168 hours of running", await RunAsync(node, "level"), StringComparison.Ordinal);
         using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{node.HttpPort}") };
 
         using var raised = await http.PostAsync(new Uri("/v1/cluster/level/raise", UriKind.Relative), null);

@@ -37,7 +37,7 @@ internal sealed class VirtualNodes
 
         TellMembers();
         Pass(1_000);
-        Assert.IsType<LevelAccepted>(Ask(new RaiseLevelCommand(LanguageLevel.Spoken)));
+        Assert.IsType<LevelAccepted>(Ask(new RaiseLevelCommand(ClusterVersion.Latest)));
         foreach (var node in Alive) After(node, 0, kernel => kernel.OnWorker(Now, 1, VirtualWorker.Hello($"w{node}")));
         Pass(1_000);
     }
@@ -102,7 +102,7 @@ internal sealed class VirtualNodes
         {
             var members = Enumerable.Range(1, Count).ToImmutableSortedDictionary(IdOf, other => new MemberRecord(
                 IdOf(other), 1, 0, Reaches(node, other) ? MemberState.Alive : MemberState.Dead,
-                new MemberMeta($"n{other}", $"h{other}", 1, 2, 3, "", 16) { Level = LanguageLevel.Spoken }));
+                new MemberMeta($"n{other}", $"h{other}", 1, 2, 3, "", 16) { Level = ClusterVersion.Latest }));
             After(node, 0, kernel => kernel.OnMembers(Now, new MembersSnapshot(1, members, 1)));
         }
     }

@@ -11,7 +11,7 @@ namespace Swim.Core.Tests.Api;
 /// <summary>The votes for a centre.</summary>
 public sealed class ElectionTests
 {
-    private readonly KernelCluster _cluster = new(5, levels: static _ => LanguageLevel.Spoken);
+    private readonly KernelCluster _cluster = new(5);
 
     [Fact]
     public void A_new_vote_takes_back_the_earlier_one_and_a_tie_goes_to_the_lowest_ID()

@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using Swim.Core.Contract;
 using Swim.Core.Tests.Kernel;
 using Swim.Core.Workflows;
@@ -9,12 +10,12 @@ namespace Swim.Core.Tests.Api;
 public sealed class LevelGateTests
 {
     private static readonly SubmitCommand Submission = KernelCluster.Submission(
-        """{"tasks":[{"id":"a","tool":"builtin:trial","arguments":{"value":7}}]}""", level: LanguageLevel.Trial);
+        """{"tasks":[{"id":"a","tool":"builtin:trial","arguments":{"value":7}}]}""", level: ClusterVersion.Trial);
 
     private static readonly ScheduleCommand Schedule =
         new("default", "s", ScheduleAction.Create) { Timing = new("@never"), Definition = Submission.Definition };
 
-    private readonly KernelCluster _cluster = new(3, levels: static _ => LanguageLevel.Trial);
+    private readonly KernelCluster _cluster = new(3, levels: static _ => ClusterVersion.Trial);
 
     [Theory, InlineData(false), InlineData(true)]
     public void A_feature_does_not_raise_the_level_and_works_once_the_operator_has(bool isSchedule)
@@ -27,9 +28,9 @@ public sealed class LevelGateTests
         Assert.Equal((RefusalReason.FailedPrecondition, "MEMBER_TOO_OLD"), (refused.Reason, refused.Code));
         Assert.Contains("Upgrade all nodes", refused.Message, StringComparison.Ordinal);
         Assert.Contains("'swim level raise'", refused.Message, StringComparison.Ordinal);
-        Assert.All(_cluster.Replicas.Values, static replica => Assert.Equal(LanguageLevel.Minimum, replica.ClusterLevel));
+        Assert.All(_cluster.Replicas.Values, static replica => Assert.Equal(ClusterVersion.Minimum, replica.ClusterLevel));
 
-        Assert.IsType<LevelAccepted>(_cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.Trial)));
+        Assert.IsType<LevelAccepted>(_cluster.Ask(1, new RaiseLevelCommand(ClusterVersion.Trial)));
         _cluster.RunFor(1_000);
 
         Assert.IsNotType<Refused>(_cluster.Ask(1, command));
@@ -48,22 +49,22 @@ public sealed class LevelGateTests
     [Fact]
     public void Raising_to_the_minimum_succeeds_in_an_empty_cluster_whatever_a_dead_member_announced()
     {
-        var cluster = new KernelCluster(3, levels: static node => node == 3 ? LanguageLevel.Minimum - 1 : LanguageLevel.Minimum);
+        var cluster = new KernelCluster(3, levels: static node => node == 3 ? ClusterVersion.Minimum - 1 : ClusterVersion.Minimum);
         cluster.Kill(3);
 
-        Assert.IsType<LevelAccepted>(cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.Minimum)));
+        Assert.IsType<LevelAccepted>(cluster.Ask(1, new RaiseLevelCommand(ClusterVersion.Minimum)));
     }
 
     [Theory, InlineData(false), InlineData(true)]
     public void The_level_is_not_raised_above_that_of_a_member_even_if_it_is_down(bool isDown)
     {
-        var cluster = new KernelCluster(4, levels: static node => node == 3 ? LanguageLevel.Minimum : LanguageLevel.Trial);
+        var cluster = new KernelCluster(4, levels: static node => node == 3 ? ClusterVersion.Minimum : ClusterVersion.Trial);
         if (isDown) cluster.Kill(3);
 
-        var refused = Assert.IsType<Refused>(cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.Trial)));
+        var refused = Assert.IsType<Refused>(cluster.Ask(1, new RaiseLevelCommand(ClusterVersion.Trial)));
 
         Assert.Equal("MEMBER_TOO_OLD", refused.Code);
         Assert.Contains("n3", refused.Message, StringComparison.Ordinal);
-        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(LanguageLevel.Minimum, replica.ClusterLevel));
+        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(ClusterVersion.Minimum, replica.ClusterLevel));
     }
 }

@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using System.Text;
 using System.Text.Json;
 using Swim.Core.Cells;
@@ -20,7 +21,7 @@ public sealed class DefinitionCacheTests
     }
 
     [Theory]
-    [InlineData(1, LanguageLevel.Spoken)]
+    [InlineData(1, ClusterVersion.Latest)]
     [InlineData(2, 1)]
     [Trait("Speed", "Long")]
     public void A_shared_reading_gives_what_a_full_one_gives(ulong seed, int level)

@@ -28,7 +28,7 @@ internal sealed class WorkerKernel
     {
         var scheduler = new SchedulerCore(0) { HasWorkerBreakers = hasBreakers };
         _kernel = new(Self, new ReplicaCore(new ReplicaSettings(Self, 7), new Prng(3)), scheduler);
-        var self = new MemberRecord(Self, 1, 0, MemberState.Alive, new MemberMeta("n", "h", 1, 2, 3, "", 0) { Level = LanguageLevel.Spoken });
+        var self = new MemberRecord(Self, 1, 0, MemberState.Alive, new MemberMeta("n", "h", 1, 2, 3, "", 0) { Level = ClusterVersion.Latest });
         _kernel.Start(Now);
         _kernel.OnMembers(Now, new MembersSnapshot(1, ImmutableSortedDictionary<NodeId, MemberRecord>.Empty.Add(Self, self), 1));
         Pass(2_000);

@@ -72,26 +72,15 @@ public sealed class DecideAloneTests
         Assert.Equal(startedLater, _started.Count);
     }
 
-    [Fact]
-    public void Nothing_waits_while_a_member_is_too_old_to_answer_checks()
-    {
-        var cluster = Start(nodes: 3, levels: static node => node == 3 ? LanguageLevel.OfJobControl : LanguageLevel.Spoken);
-        cluster.Cut(1);
-
-        Submit(cluster, FailingOrder, thenMs: 5_000);
-
-        Assert.Equal(3, _started.Count);
-    }
-
     private static void Submit(KernelCluster cluster, string document, int thenMs, string key = "k")
     {
         Assert.IsType<Submitted>(cluster.Ask(1, KernelCluster.Submission(Loose.Json(document), key)));
         cluster.RunFor(thenMs);
     }
 
-    private KernelCluster Start(int nodes, TimeSpan? wait = null, Func<int, int>? levels = null)
+    private KernelCluster Start(int nodes, TimeSpan? wait = null)
     {
-        var cluster = new KernelCluster(nodes, levels: levels, adjust: (_, usual) => usual with { DecideAloneAfter = wait })
+        var cluster = new KernelCluster(nodes, adjust: (_, usual) => usual with { DecideAloneAfter = wait })
         {
             OnStart = start => _started.Add(start.TaskName),
         };

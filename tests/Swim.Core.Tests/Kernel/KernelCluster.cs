@@ -49,7 +49,7 @@ internal sealed partial class KernelCluster
     {
         Adjust = adjust ?? (static (_, usual) => usual);
         _metaOf = meta ?? (static (_, usual) => usual);
-        _levelOf = levels ?? (static _ => LanguageLevel.Spoken);
+        _levelOf = levels ?? (static _ => ClusterVersion.Latest);
         for (var i = nodes - absent + 1; i <= nodes; i++) _absent.Add(new NodeId((ulong)i));
         for (var i = 1; i <= nodes; i++)
         {
@@ -122,7 +122,7 @@ internal sealed partial class KernelCluster
 
     private Now Now => new(_ticks, 1_700_000_000_000 + (_ticks / Now.TicksPerMs));
 
-    public static SubmitCommand Submission(string json, string key = "k", AckLevel ack = AckLevel.K, bool allowShell = false, int level = LanguageLevel.Spoken)
+    public static SubmitCommand Submission(string json, string key = "k", AckLevel ack = AckLevel.K, bool allowShell = false, int level = ClusterVersion.Latest)
     {
         var definition = WorkflowReader.Read(JsonDocumentReader.Read(Encoding.UTF8.GetBytes(json)).Root!, new ReaderOptions { RetentionAbove = TimeSpan.Zero, AllowShell = allowShell, Level = level }).Definition!;
         var bytes = CanonicalWorkflow.Write(definition);

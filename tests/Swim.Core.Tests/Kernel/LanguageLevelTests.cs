@@ -13,19 +13,19 @@ public sealed class LanguageLevelTests
 {
     private const string Document = """{"name":"next","tasks":[{"id":"a","tool":"builtin:trial","arguments":{"value":7}}]}""";
 
-    private static readonly SubmitCommand Submission = KernelCluster.Submission(Document, level: LanguageLevel.Trial);
+    private static readonly SubmitCommand Submission = KernelCluster.Submission(Document, level: ClusterVersion.Trial);
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void A_raise_is_rejected_with_the_name_of_an_older_member_even_while_it_is_down(bool isDown)
     {
-        var cluster = new KernelCluster(4, levels: static node => node == 3 ? LanguageLevel.Spoken : LanguageLevel.Trial);
+        var cluster = new KernelCluster(4, levels: static node => node == 3 ? ClusterVersion.Latest : ClusterVersion.Trial);
         if (isDown) cluster.Kill(3);
-        var refused = Assert.IsType<Refused>(cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.Trial)));
+        var refused = Assert.IsType<Refused>(cluster.Ask(1, new RaiseLevelCommand(ClusterVersion.Trial)));
         Assert.Equal((RefusalReason.FailedPrecondition, "MEMBER_TOO_OLD"), (refused.Reason, refused.Code));
         Assert.Contains("n3", refused.Message, StringComparison.Ordinal);
-        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(LanguageLevel.Minimum, replica.ClusterLevel));
+        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(ClusterVersion.Minimum, replica.ClusterLevel));
     }
 
     [Fact]
@@ -34,22 +34,22 @@ public sealed class LanguageLevelTests
         var cluster = StartRaised(4);
         Assert.IsType<Submitted>(cluster.Ask(1, Submission));
         Assert.Equal("7", OutputOf(cluster, 2));
-        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(LanguageLevel.Trial, replica.ClusterLevel));
-        Assert.Equal(LanguageLevel.Trial, LevelInLogOf(cluster, 1));
+        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(ClusterVersion.Trial, replica.ClusterLevel));
+        Assert.Equal(ClusterVersion.Trial, LevelInLogOf(cluster, 1));
     }
 
     [Fact]
     public void What_needs_nothing_new_raises_nothing()
     {
-        var cluster = new KernelCluster(3, levels: static _ => LanguageLevel.Trial);
+        var cluster = new KernelCluster(3, levels: static _ => ClusterVersion.Trial);
         Assert.IsType<Submitted>(cluster.Ask(1, KernelCluster.Submission(Document.Replace("trial", "echo", StringComparison.Ordinal))));
-        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(LanguageLevel.Minimum, replica.ClusterLevel));
+        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(ClusterVersion.Minimum, replica.ClusterLevel));
     }
 
     [Fact]
     public void An_owner_that_has_not_heard_of_the_level_stores_nothing_that_needs_it()
     {
-        var cluster = new KernelCluster(3, levels: static _ => LanguageLevel.Trial);
+        var cluster = new KernelCluster(3, levels: static _ => ClusterVersion.Trial);
         var refused = Assert.IsType<Refused>(cluster.AskOwner(1, Submission));
         Assert.Equal("LEVEL_NOT_YET_HERE", refused.Code);
     }
@@ -58,7 +58,7 @@ public sealed class LanguageLevelTests
     public void A_plan_is_stored_beside_the_document_only_where_it_differs()
     {
         var cluster = StartRaised(3);
-        var written = Encoding.UTF8.GetBytes($$"""{"$level":{{LanguageLevel.Trial}},"tasks":[{"id":"a","sugar":7}]}""");
+        var written = Encoding.UTF8.GetBytes($$"""{"$level":{{ClusterVersion.Trial}},"tasks":[{"id":"a","sugar":7}]}""");
         var id = WorkflowId.FromKey("default", "k", written, []);
         var other = WorkflowId.FromKey("default", "other", Submission.Definition.Span, []);
         Assert.IsType<Submitted>(
@@ -99,10 +99,10 @@ public sealed class LanguageLevelTests
     [Fact]
     public void A_document_says_its_level_only_where_it_needs_one()
     {
-        Assert.StartsWith($$"""{"$level":{{LanguageLevel.Trial}},"name":"next",""",
+        Assert.StartsWith($$"""{"$level":{{ClusterVersion.Trial}},"name":"next",""",
             Encoding.UTF8.GetString(Submission.Definition.Span), StringComparison.Ordinal);
         var plain = Document.Replace("trial", "echo", StringComparison.Ordinal);
-        Assert.Equal(KernelCluster.Submission(plain).Id, KernelCluster.Submission(plain, level: LanguageLevel.Trial).Id);
+        Assert.Equal(KernelCluster.Submission(plain).Id, KernelCluster.Submission(plain, level: ClusterVersion.Trial).Id);
     }
 
     [Theory]
@@ -116,8 +116,8 @@ public sealed class LanguageLevelTests
 
     private static KernelCluster StartRaised(int nodes)
     {
-        var cluster = new KernelCluster(nodes, levels: static _ => LanguageLevel.Trial);
-        Assert.IsType<LevelAccepted>(cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.Trial)));
+        var cluster = new KernelCluster(nodes, levels: static _ => ClusterVersion.Trial);
+        Assert.IsType<LevelAccepted>(cluster.Ask(1, new RaiseLevelCommand(ClusterVersion.Trial)));
         cluster.RunFor(1_000);
         return cluster;
     }

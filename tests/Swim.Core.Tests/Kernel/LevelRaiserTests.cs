@@ -9,7 +9,7 @@ namespace Swim.Core.Tests.Kernel;
 /// <summary>The automatic raise of the language level, with a countdown of 100 seconds instead of a week.</summary>
 public sealed class LevelRaiserTests
 {
-    private const int Newest = LanguageLevel.Trial, Older = LanguageLevel.Spoken;
+    private const int Newest = ClusterVersion.Trial, Older = ClusterVersion.Latest;
 
     private const string Job = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":7}}]}""";
 
@@ -75,7 +75,7 @@ public sealed class LevelRaiserTests
         _older.UnionWith([1, 2, 3]);
         var cluster = Start(3);
         cluster.RunFor(3_000);
-        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(LanguageLevel.Minimum, replica.StoredLevel));
+        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(ClusterVersion.Minimum, replica.StoredLevel));
     }
 
     [Fact]

@@ -24,7 +24,7 @@ internal sealed class LoneKernel
     public LoneKernel()
     {
         Kernel = new StateKernel(Self, Replica, new SchedulerCore(0)) { HasLongTurns = true };
-        var meta = new MemberMeta("n1", "h", 1, 2, 3, "", 0) { Level = LanguageLevel.Spoken };
+        var meta = new MemberMeta("n1", "h", 1, 2, 3, "", 0) { Level = ClusterVersion.Latest };
         Kernel.Start(Now);
         Kernel.OnMembers(Now, MembersSnapshot.Of([new MemberRecord(Self, 1, 0, MemberState.Alive, meta)]));
         Settle();

@@ -82,7 +82,6 @@ public sealed class LookupAfterPartitionTests
     {
         var cluster = new KernelCluster(nodes);
         cluster.RunFor(3_000);
-        cluster.Ask(1, new RaiseLevelCommand(2));
         return cluster;
     }
 }

@@ -171,7 +171,6 @@ public sealed class SurvivorTests
     {
         var cluster = new KernelCluster(nodes, absent: absent);
         cluster.RunFor(3_000);
-        cluster.Ask(1, new RaiseLevelCommand(2));
         return cluster;
     }
 

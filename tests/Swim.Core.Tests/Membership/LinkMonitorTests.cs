@@ -12,7 +12,7 @@ public sealed class LinkMonitorTests
 
     private readonly VirtualCluster _cluster = new(seed: 5)
     {
-        Level = LanguageLevel.Spoken,
+        Level = ClusterVersion.Latest,
         Adjust = static setup => setup with { LinkTestPeriod = LinkMonitor.DefaultPeriod },
     };
 
@@ -181,15 +181,13 @@ public sealed class LinkMonitorTests
         Assert.All(_cluster.Nodes.Values, static node => Assert.True(IsWhole(node)));
     }
 
-    [Theory]
-    [InlineData(LanguageLevel.OfQuorumChecks - 1, false)]
-    [InlineData(LanguageLevel.OfQuorumChecks, true)]
-    public void Links_are_only_reported_if_a_member_is_older_or_opts_out(int level, bool optsOut)
+    [Fact]
+    public void Links_are_only_reported_if_a_member_opts_out()
     {
         var usual = _cluster.Adjust;
         _cluster.Adjust = setup => setup.Id != VirtualCluster.IdOf(0)
             ? usual(setup)
-            : usual(setup with { Meta = setup.Meta with { Level = level, Links = new LinkReport { IsAdvisory = optsOut } } });
+            : usual(setup with { Meta = setup.Meta with { Links = new LinkReport { IsAdvisory = true } } });
         Start(3);
 
         Block(static (from, to) => from == 1 || to == 1);

@@ -21,7 +21,6 @@ public sealed class AtMostOnceStepTests
     public void It_runs_once_if_a_joining_node_becomes_the_planner(bool wasDispatched)
     {
         var run = new HandRun(4, absent: 1, key: KeyPlannedByJoiner());
-        run.RaiseLevel();
         var first = run.Take("method");
         var votes = 0;
         run.Cluster.Loses = send => !wasDispatched && send.Message is TermVotes && ++votes > 1;
@@ -42,7 +41,6 @@ public sealed class AtMostOnceStepTests
     public void It_does_not_run_again_if_a_deposed_planner_s_claim_hides_the_claim_that_was_dispatched()
     {
         var run = new HandRun(3);
-        run.RaiseLevel();
         var cluster = run.Cluster;
         var first = run.Take("method");
         var owners = cluster.Replicas.Values.First().Placement!.ActingOwners(Buckets.BucketOf(run.Id.Place));
@@ -63,21 +61,6 @@ public sealed class AtMostOnceStepTests
         Assert.Null(run.TryTake("step", 20_000));
         var status = cluster.Replicas[owners[1]].Find(step.Assignment.Dispatch.Attempt.Workflow)!.StatusOf(0)!;
         Assert.Equal((TaskState.Claimed, owners[0]), (status.State, status.Detail.Executor));
-    }
-
-    [Fact]
-    public void It_is_not_adopted_until_the_level_has_risen()
-    {
-        var run = new HandRun(4, absent: 1, key: KeyPlannedByJoiner());
-        var first = run.Take("method");
-        var votes = 0;
-        run.Cluster.Loses = send => send.Message is TermVotes && ++votes > 1;
-        run.Decide(first, Call(1) with { Document = AtMostOnceDocument });
-
-        run.Cluster.Join(Joiner);
-        run.Cluster.Loses = IsHeartbeat;
-
-        Assert.Null(run.TryTake("step"));
     }
 
     // The retry would use up an attempt's number, which another planner may have started. With three nodes, a draining node also

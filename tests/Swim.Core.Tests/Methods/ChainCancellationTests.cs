@@ -21,7 +21,6 @@ public sealed class ChainCancellationTests
         };
         var run = new HandRun(nodes: 2, forgetting: forgetting);
         var cluster = run.Cluster;
-        cluster.Ask(1, new RaiseLevelCommand(JournalLimits.LevelOfChains));
         cluster.RunFor(500);
         var first = run.Take("method");
         cluster.IsLost = static (from, to, _) => from != to;

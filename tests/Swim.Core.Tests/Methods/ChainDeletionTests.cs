@@ -12,7 +12,6 @@ public sealed class ChainDeletionTests
     public void The_first_run_is_deleted_only_after_the_newest_and_with_a_quorum()
     {
         var run = new HandRun(nodes: 3);
-        run.Cluster.Ask(1, new RaiseLevelCommand(JournalLimits.LevelOfChains));
         run.Cluster.RunFor(500);
         run.Decide(Continue(), Return());
         var last = run.Take("method");

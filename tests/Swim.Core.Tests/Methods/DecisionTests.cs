@@ -95,7 +95,6 @@ public sealed class DecisionTests
     public void A_step_that_runs_at_most_once_outlasts_the_end_of_a_term(bool hasOtherLed)
     {
         var run = new HandRun(5);
-        run.RaiseLevel();
         var first = run.Take("method");
         var owners = run.Cluster.Replicas.Values.First().Placement!.ActingOwners(Buckets.BucketOf(run.Id.Place));
         var votes = 0;

@@ -19,17 +19,6 @@ public sealed class FollowedChainTests
 
     private static readonly DecisionCommand Follow = Continue() with { FollowsChain = true };
 
-    [Fact]
-    public void The_option_blocks_the_run_below_its_language_level()
-    {
-        var run = new HandRun();
-        run.Cluster.Ask(1, new RaiseLevelCommand(JournalLimits.LevelOfChains));
-
-        run.Decide(Follow, Return());
-
-        Assert.Contains("needs language level 6 to continue as a new run", run.Status.BlockedMessage);
-    }
-
     [Theory]
     [InlineData(CellKind.JournalEntry)]
     [InlineData(CellKind.Definition)]
@@ -176,7 +165,6 @@ public sealed class FollowedChainTests
     private static HandRun Start(int nodes, ForgettingOptions? forgetting = null)
     {
         var run = new HandRun(nodes, forgetting: forgetting);
-        run.Cluster.Ask(1, new RaiseLevelCommand(JournalLimits.LevelOfMessages));
         run.Cluster.RunFor(500);
         return run;
     }

@@ -66,8 +66,6 @@ internal sealed class HandRun
 
     public static DecisionCommand Continue() => new(CommandKind.Continue) { Name = "a:method", Json = "{}"u8.ToArray(), Document = 4 };
 
-    public void RaiseLevel() => Assert.IsType<LevelAccepted>(Cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.OfQuorumChecks)));
-
     public void Connect(int node)
     {
         HandlerOffer[] handlers = [new("a:method"), new("a:step"), new("a:undo")];

@@ -13,7 +13,6 @@ public sealed class RequestCompensationTests
     public void A_run_that_is_paused_as_it_continues_still_compensates_its_failed_request()
     {
         var run = new HandRun(3);
-        run.RaiseLevel();
         var cluster = run.Cluster;
         var planner = cluster.Replicas.Values.First().Placement!.ActingOwners(Buckets.BucketOf(run.Id.Place))[0];
         run.Decide(Wait(1, "ask"));

@@ -21,8 +21,6 @@ public sealed partial class ScheduleTests
 
     private static readonly WorkflowId ScheduleId = Command(default).Id;
 
-    private int _levelOfThird = LanguageLevel.Spoken;
-
     private List<WorkflowCells?> Copies => [.. _cluster.Replicas.Values.Select(static replica => replica.Find(ScheduleId))];
 
     private bool IsCollected => _cluster.Replicas.Values.All(static one => one.Find(ScheduleId) is null && !one.HasTombstone(ScheduleId));
@@ -54,39 +52,6 @@ public sealed partial class ScheduleTests
         AssertAllHold('a');
     }
 
-    [Fact]
-    public void Nothing_is_freed_until_the_last_member_is_upgraded()
-    {
-        _levelOfThird = LanguageLevel.OfLongOperation;
-        UseBriefGrace();
-        foreach (var version in "abc") SaveVersion(version);
-        Do(ScheduleAction.Delete);
-        _cluster.RunFor(30_000);
-        Assert.All(Copies, static cells => Assert.Equal(3 * ChunksPerVersion, cells!.OfKind(CellKind.Chunk).Count()));
-
-        _levelOfThird = LanguageLevel.Spoken;
-        _cluster.Kill(3);
-        _cluster.Reboot(3);
-
-        _cluster.RunFor(30_000);
-        Assert.All(Copies, static cells => Assert.Empty(cells!.OfKind(CellKind.Chunk)));
-        RaiseLevel();
-        Await(() => IsCollected);
-    }
-
-    [Fact]
-    public void Owners_become_equal_after_a_downgrade()
-    {
-        UseBriefGrace();
-        foreach (var version in "ab") SaveVersion(version);
-
-        _levelOfThird = LanguageLevel.OfLongOperation;
-        _cluster.Kill(3);
-        _cluster.Reboot(3);
-
-        Await(() => Copies.TrueForAll(static cells => cells!.OfKind(CellKind.Chunk).Count() == 2 * ChunksPerVersion));
-    }
-
     // Release 0.5 doesn't write the chunks that it has.
     [Fact]
     public void A_version_keeps_chunks_that_are_older_than_itself()
@@ -111,7 +76,6 @@ public sealed partial class ScheduleTests
     public void Collection_waits_for_a_member_that_is_down_and_lasts_across_a_restart()
     {
         UseBriefGrace();
-        RaiseLevel();
         SaveVersion('a');
         _cluster.Kill(3);
         Do(ScheduleAction.Delete);
@@ -135,7 +99,6 @@ public sealed partial class ScheduleTests
     public void A_schedule_that_is_created_again_during_its_collection_survives(bool isOnCollector, bool hasLowWaterMark)
     {
         UseBriefGrace();
-        RaiseLevel();
         if (hasLowWaterMark)
         {
             SaveVersion('a');
@@ -169,7 +132,6 @@ public sealed partial class ScheduleTests
     public void An_old_copy_of_a_disk_does_not_bring_a_collected_schedule_back(int node)
     {
         UseBriefGrace();
-        RaiseLevel();
         SaveVersion('a');
         var records = _cluster.LogOf(node).Count;
         Do(ScheduleAction.Delete);
@@ -185,7 +147,6 @@ public sealed partial class ScheduleTests
     public void An_old_copy_of_a_disk_does_not_pause_a_later_schedule_of_the_same_name()
     {
         UseBriefGrace();
-        RaiseLevel();
         SaveVersion('a');
         Do(ScheduleAction.Pause);
         _cluster.RunFor(100);
@@ -250,10 +211,8 @@ public sealed partial class ScheduleTests
     private static bool HoldsOnly(WorkflowCells? cells, char version) => StoredSchedule.Of(cells) is { } stored
         && cells!.BytesOf(stored.Input)?.Span[1] == version && cells.OfKind(CellKind.Chunk).Count() == ChunksPerVersion;
 
-    private void RaiseLevel() => Assert.IsType<LevelAccepted>(_cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.OfJobControl)));
-
     private void UseBriefGrace() => _cluster = new KernelCluster(
-        3, levels: node => node == 3 ? _levelOfThird : LanguageLevel.Spoken, adjust: static (_, usual) => usual with { Forgetting = Brief })
+        3, adjust: static (_, usual) => usual with { Forgetting = Brief })
     {
         Tool = Note,
     };

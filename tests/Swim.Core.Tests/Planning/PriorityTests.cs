@@ -126,19 +126,6 @@ public sealed class PriorityTests
     }
 
     [Fact]
-    public void A_planner_of_the_first_release_takes_turns_with_an_old_queue()
-    {
-        var cluster = new ScheduledCluster(2, 1, static (node, meta) => node == 1 ? meta : meta with { Slots = 0, Level = 0 });
-        cluster.Submit("new", 300, 1_000, planner: 1);
-        cluster.Pass(70_000);
-        var granted = 0L;
-        cluster.Nodes.Loses = send => send.Message is CreditGrant grant && (granted = Math.Max(granted, grant.Granted)) >= 0;
-        cluster.Nodes.Give(2, 1, new CreditDemand(1, 1, Demand: 1, Reserve: 0, Used: 100, Returned: 100));
-        cluster.Pass(2_500);
-        Assert.Equal(201, granted);
-    }
-
-    [Fact]
     public void A_full_planner_refuses_new_work_with_a_time_and_finishes_what_it_took()
     {
         var cluster = new ScheduledCluster(3, 1, backlogMax: 100);

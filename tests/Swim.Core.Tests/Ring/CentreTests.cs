@@ -56,19 +56,6 @@ public sealed class CentreTests
         Assert.Equal([2UL, 3, 5, 6, 8, 9], planners.Select(static planner => planner.Value).Order().ToList());
     }
 
-    [Theory]
-    [InlineData(MemberState.Alive, false)]
-    [InlineData(MemberState.Dead, false)]
-    [InlineData(MemberState.Left, true)]
-    public void There_is_no_centre_while_a_member_is_too_old_to_know_of_one(MemberState ofOlder, bool hasCentre)
-    {
-        MemberRecord WithOlder(MemberRecord member) =>
-            member.Id.Value == 9 ? member with { State = ofOlder, Meta = member.Meta with { Level = 2 } } : member;
-        var asked = Place(Nine(member => member.Id == Fourth ? Asking(member, 100) : WithOlder(member))).Map;
-        Assert.Equal(hasCentre, asked.Centre is not null);
-        Assert.Equal(hasCentre, asked.Fingerprint != Place(Nine(WithOlder)).Map.Fingerprint);
-    }
-
     [Fact]
     public void A_centre_that_leaves_is_none()
     {
@@ -85,7 +72,7 @@ public sealed class CentreTests
     private static MembersSnapshot Nine(Func<MemberRecord, MemberRecord>? change = null) => MembersSnapshot.Of(
         from number in Enumerable.Range(1, 9)
         let id = new NodeId((ulong)number)
-        let meta = new MemberMeta($"n{number}", "h", 1, 2, 3, ZoneOf(id), 4) { Level = LanguageLevel.Spoken }
+        let meta = new MemberMeta($"n{number}", "h", 1, 2, 3, ZoneOf(id), 4) { Level = ClusterVersion.Latest }
         let member = new MemberRecord(id, 1, 0, MemberState.Alive, meta)
         select change?.Invoke(member) ?? member);
 }

@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using Swim.Core.Storage;
 using Swim.Core.Workflows;
 using Xunit;
@@ -8,7 +9,7 @@ namespace Swim.Core.Tests.Storage;
 /// <summary>The format version that keeps a release from opening the log of a higher language level.</summary>
 public sealed class LogLevelTests
 {
-    private static readonly CellLogOptions Next = Small with { Level = LanguageLevel.Trial };
+    private static readonly CellLogOptions Next = Small with { Level = ClusterVersion.Trial };
 
     [Fact]
     public void Level_6_keeps_the_format_of_earlier_releases() =>
@@ -19,7 +20,7 @@ public sealed class LogLevelTests
     [InlineData(2)]
     public void The_first_record_of_a_higher_level_starts_a_segment_that_this_release_refuses(int before)
     {
-        var disk = Raised(LanguageLevel.Trial, before, after: 1);
+        var disk = Raised(ClusterVersion.Trial, before, after: 1);
         var files = disk.List().ToDictionary(static name => name, name => disk[name].ToArray());
 
         var error = Assert.Throws<LogFormatException>(() => Recover(disk, out _, Small with { AcceptsDamage = true }));
@@ -35,7 +36,7 @@ public sealed class LogLevelTests
     [Fact]
     public void Segments_after_a_restart_keep_the_version()
     {
-        var disk = Raised(LanguageLevel.Trial, before: 0, after: 1);
+        var disk = Raised(ClusterVersion.Trial, before: 0, after: 1);
         using (var log = Open(disk, out _, out _, Next))
         {
             foreach (var record in Records(2, 40)) log.Append(record);
@@ -43,13 +44,13 @@ public sealed class LogLevelTests
         }
 
         Assert.True(VersionsOf(disk).Count > 2);
-        Assert.All(VersionsOf(disk), static version => Assert.Equal(SegmentHeader.VersionOf(LanguageLevel.Trial), version));
+        Assert.All(VersionsOf(disk), static version => Assert.Equal(SegmentHeader.VersionOf(ClusterVersion.Trial), version));
     }
 
     [Fact]
     public void A_damaged_header_loses_no_record_of_a_higher_level()
     {
-        var disk = Raised(LanguageLevel.Trial, before: 0, after: 3);
+        var disk = Raised(ClusterVersion.Trial, before: 0, after: 3);
         var bytes = disk[FirstFile];
         bytes[8] ^= 1;
         disk[FirstFile] = bytes;

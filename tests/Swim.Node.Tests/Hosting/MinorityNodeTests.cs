@@ -109,10 +109,8 @@ public sealed class MinorityNodeTests : IAsyncLifetime, IDisposable
 
         var first = _nodes[0];
         await UntilAsync(() => Task.FromResult(_nodes.TrueForAll(static node => node is { IsReady: true, PlansAmong: 3 })));
-        var raise = new RaiseLevelCommand(LanguageLevel.OfQuorumChecks);
-        await UntilAsync(async () => await first.Parts.State.SendAsync(raise, default) is LevelAccepted);
-        await UntilAsync(async () => await first.Parts.State.InspectRingAsync(static (placement, replica) =>
-            Tuple.Create(placement.Map.Members.Length, replica.ClusterLevel)) is (3, >= LanguageLevel.OfQuorumChecks));
+        await UntilAsync(async () =>
+            await first.Parts.State.InspectRingAsync(static (placement, _) => Tuple.Create(placement.Map.Members.Length)) is { Item1: 3 });
         await Task.WhenAll(_nodes.Skip(1).Select(static node => node.StopAsync()));
         await UntilAsync(() => Task.FromResult(first.PlansAmong == 1));
         _http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{first.HttpPort}") };

@@ -40,7 +40,7 @@ public sealed class ReleaseCheckTests : IDisposable
     [Fact]
     public async Task A_log_of_a_higher_level_is_refused_before_a_key_is_generated()
     {
-        WriteDirectory(LanguageLevel.Trial, isLogMarked: true, memberLevel: LanguageLevel.Spoken);
+        WriteDirectory(ClusterVersion.Trial, isLogMarked: true, memberLevel: ClusterVersion.Latest);
         var before = HashFiles();
 
         var error = await Assert.ThrowsAsync<LogFormatException>(() => NodeHost.StartAsync(Options with { Tls = TlsMode.On }));
@@ -50,17 +50,17 @@ public sealed class ReleaseCheckTests : IDisposable
     }
 
     [Theory]
-    [InlineData(LanguageLevel.Trial)]
-    [InlineData(LanguageLevel.Spoken)]
+    [InlineData(ClusterVersion.Trial)]
+    [InlineData(ClusterVersion.Latest)]
     public async Task A_higher_stored_level_is_refused_even_in_a_log_of_the_first_format(int memberLevel)
     {
-        WriteDirectory(LanguageLevel.Trial, isLogMarked: false, memberLevel);
+        WriteDirectory(ClusterVersion.Trial, isLogMarked: false, memberLevel);
         var before = HashFiles();
 
         var error = await Assert.ThrowsAsync<IOException>(() => NodeHost.StartAsync(Options));
 
-        Assert.Contains($"uses language level {LanguageLevel.Trial}", error.Message, StringComparison.Ordinal);
-        if (memberLevel == LanguageLevel.Trial) Assert.Equal(before, HashFiles());
+        Assert.Contains($"uses language level {ClusterVersion.Trial}", error.Message, StringComparison.Ordinal);
+        if (memberLevel == ClusterVersion.Trial) Assert.Equal(before, HashFiles());
     }
 
     [Fact]

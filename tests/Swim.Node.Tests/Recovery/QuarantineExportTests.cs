@@ -207,7 +207,7 @@ public sealed class QuarantineExportTests : IDisposable
         store.Write(Owner, HlcTimestamp.From(1, 0), new CellKey(id, CellKind.Definition, default), CellPayloads.Encode(submission));
         store.Write(Owner, HlcTimestamp.From(1, 1), new CellKey(id, CellKind.Plan, default), CellPayloads.Encode(empty));
         store.Purge(new PurgeRecord(store.Find(id)!.Bucket, HlcTimestamp.Zero, [], [id]));
-        Unsealing.WriteCheckpoint(store, log);
+        OfflineCheckpoint.Write(store, log);
     }
 
     private async Task<List<JsonNode>> ListAsync(params string[] options)

@@ -82,7 +82,7 @@ public sealed class BackupFileTests
         Assert.Contains("appended", FaultOf([.. FormatOne, (byte)'\n']), StringComparison.Ordinal);
         Assert.Contains("format 2", FaultOf([.. FormatOne[..8], 2, .. FormatOne[9..]]), StringComparison.Ordinal);
         Assert.Contains("compressed", FaultOf([0x1F, 0x8B, 8, 0]), StringComparison.Ordinal);
-        var level = CellOf(SystemCells.KeyOfLevel(LanguageLevel.Spoken + 1), SystemCells.Encode(new NodeId(1), 1));
+        var level = CellOf(SystemCells.KeyOfLevel(ClusterVersion.Latest + 1), SystemCells.Encode(new NodeId(1), 1));
         Assert.Contains("newer swim", FaultOf(FileOf("a", DeltaFrame.Repair(Buckets.System, [level], null))), StringComparison.Ordinal);
     }
 

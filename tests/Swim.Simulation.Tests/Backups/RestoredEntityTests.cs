@@ -113,7 +113,6 @@ public sealed class RestoredEntityTests
 
         _ = new MethodLedger(_cluster, workers: 1);
         _cluster.RunFor(TimeSpan.FromSeconds(10));
-        Assert.IsType<LevelAccepted>(Ask(new RaiseLevelCommand(JournalLimits.LevelOfChains)));
     }
 
     private void StartEntity()

@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using Swim.Core.Cells;
 using Swim.Core.Kernel;
 using Swim.Core.Workflows;
@@ -15,7 +16,7 @@ public sealed class RestoredLevelTests
         var settings = cluster.Simulator.World.Settings;
         cluster.Simulator.World.Settings = usual => settings(usual) with
         {
-            Level = LanguageLevel.Trial,
+            Level = ClusterVersion.Trial,
             LevelRaising = new() { IsFirstStartAtLevel = true },
         };
         cluster.Nodes[0].Crash(losesPower: false);
@@ -25,7 +26,7 @@ public sealed class RestoredLevelTests
 
         var restored = cluster.Restore(cluster.BackUp()).Simulator.Nodes[0].Replica!;
 
-        Assert.Equal((LanguageLevel.Minimum, false), (restored.StoredLevel, HasCountdown(restored)));
+        Assert.Equal((ClusterVersion.Minimum, false), (restored.StoredLevel, HasCountdown(restored)));
     }
 
     private static bool HasCountdown(ReplicaCore replica) =>

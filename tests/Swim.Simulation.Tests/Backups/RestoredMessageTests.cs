@@ -25,7 +25,6 @@ public sealed class RestoredMessageTests
 
     public RestoredMessageTests()
     {
-        Assert.IsType<LevelAccepted>(_cluster.Ask(new RaiseLevelCommand(JournalLimits.LevelOfMessages)));
         _ = new SimWorker(_cluster.Simulator, 0, _methods);
         _cluster.Run(3);
     }

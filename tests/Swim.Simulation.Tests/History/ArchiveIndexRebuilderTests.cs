@@ -65,6 +65,6 @@ public sealed class ArchiveIndexRebuilderTests
         var addresses = Enumerable.Range(0, ids.Length).Select(ordinal => new ArchiveAddress(Number, store.History.All.Single(), ordinal));
         foreach (var address in addresses.Where(static address => !address.IsAlive))
             bucket.MoveToArchive(address, disk.ReadEntry(address)!.Outline, bucket.Version);
-        Unsealing.WriteCheckpoint(store, log);
+        OfflineCheckpoint.Write(store, log);
     }
 }

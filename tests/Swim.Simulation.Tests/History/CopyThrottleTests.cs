@@ -16,7 +16,7 @@ public sealed class CopyThrottleTests
     private static readonly MemoryShares Shares = new(64 << 20);
 
     private readonly TurnContext _call = new(new ReplicaSettings(new NodeId(1), 1), new Prng(1));
-    private readonly CellStore _store = new(new HybridLogicalClock(), new StoreResources(LanguageLevel.Spoken, Shares.Bytes));
+    private readonly CellStore _store = new(new HybridLogicalClock(), new StoreResources(ClusterVersion.Latest, Shares.Bytes));
 
     [Theory]
     [InlineData(0, 2_999, false)]

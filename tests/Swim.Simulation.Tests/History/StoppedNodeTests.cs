@@ -126,7 +126,7 @@ public sealed class StoppedNodeTests
 
     private CellStore Replay()
     {
-        var store = new CellStore(new HybridLogicalClock(), new StoreResources(LanguageLevel.Spoken, Shares.Bytes));
+        var store = new CellStore(new HybridLogicalClock(), new StoreResources(ClusterVersion.Latest, Shares.Bytes));
         store.ReadHistoryFrom(Node.Disk);
         Assert.Empty(LogInspection.Of(Node.Disk, store.Receiver).Faults);
         return store;

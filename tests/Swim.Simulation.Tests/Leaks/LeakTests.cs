@@ -112,7 +112,6 @@ public sealed class LeakTests
         var ledger = new MethodLedger(Nodes.Simulator, workers: 1) { HasOperator = false };
         var input = EntityDocuments.InputOf("chain", failsPerMille: 0);
         var id = WorkflowId.FromKey("default", "entity", EntityDocuments.OfRun, input);
-        Do(new RaiseLevelCommand(Core.Workflows.LanguageLevel.OfJobControl));
         Do(new SubmitCommand(id, "default", "entity", EntityDocuments.OfRun, input, AckLevel.K));
 
         var before = AskUntil(runs: Few);
@@ -140,7 +139,6 @@ public sealed class LeakTests
     [Fact]
     public void Schedules_with_triggers_and_backfills() => AssertNoGrowth(name =>
     {
-        Do(new RaiseLevelCommand(Core.Workflows.LanguageLevel.OfJobControl));
         Do(Saving(name, "@every 1s", 0));
         Do(Saving(name, "@every 1s", 1));
         Do(new ScheduleCommand("default", name, ScheduleAction.Trigger) { RequestId = name, CountsForOverlap = true });

@@ -102,7 +102,7 @@ public sealed class ScenarioTests
         var level = 0;
         Holds(scenario, 6, seed, cluster => cluster.Watchers.Add(new Watching(looked =>
             level = looked.UpNodes.Select(static node => node.Replica!.ClusterLevel).DefaultIfEmpty().Min())));
-        Assert.Equal(LanguageLevel.Trial, level);
+        Assert.Equal(ClusterVersion.Trial, level);
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
 namespace Swim.Simulation.Checkers;
@@ -11,7 +12,7 @@ internal sealed class LevelRisesChecker : IChecker
 
     public string? FindViolation(Simulator cluster) => cluster.Nodes.Any(LevelWaitsForMembersChecker.HoldsBack)
         ? null
-        : cluster.UpNodes.Where(static node => node.Replica!.ClusterLevel < LanguageLevel.Trial)
+        : cluster.UpNodes.Where(static node => node.Replica!.ClusterLevel < ClusterVersion.Trial)
             .Select(static node => $"n{node.Index} uses language level {node.Replica!.ClusterLevel}, although no member holds it back")
             .FirstOrDefault();
 }

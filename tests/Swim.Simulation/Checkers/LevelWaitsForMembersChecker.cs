@@ -25,7 +25,7 @@ internal sealed class LevelWaitsForMembersChecker(Simulator simulator) : IChecke
 
     public bool IsEventual => false;
 
-    public static bool HoldsBack(SimNode node) => node.Level < LanguageLevel.Trial || node.HoldsLevel;
+    public static bool HoldsBack(SimNode node) => node.Level < ClusterVersion.Trial || node.HoldsLevel;
 
     public string? FindViolation(Simulator cluster) => _violation;
 
@@ -37,7 +37,7 @@ internal sealed class LevelWaitsForMembersChecker(Simulator simulator) : IChecke
 
     public void OnWriting(int node, Cell cell, Now now)
     {
-        if (cell.Key != SystemCells.KeyOfLevel(LanguageLevel.Trial)) return;
+        if (cell.Key != SystemCells.KeyOfLevel(ClusterVersion.Trial)) return;
         var raise = $"at {simulator.Elapsed} n{node} raised the language level";
         if (_holding.Count > 0) _violation ??= $"{raise}, although n{_holding.Min} is older or opts out";
         else if (simulator.Elapsed - _releasedAt < ReleaseFault.Raising.UpgradeDelay - Tolerance)

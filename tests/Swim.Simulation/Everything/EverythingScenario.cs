@@ -63,7 +63,7 @@ internal static class EverythingScenario
         };
     }
 
-    private static bool IsUpgraded(SimNode node) => node.Level == LanguageLevel.Trial;
+    private static bool IsUpgraded(SimNode node) => node.Level == ClusterVersion.Trial;
 
     private static List<IChecker> StartClients(Recipe recipe, Workload work)
     {

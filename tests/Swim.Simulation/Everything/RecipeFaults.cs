@@ -95,7 +95,7 @@ internal sealed class RecipeFaults(Recipe recipe)
         for (var turn = 0; turn < rounds * draw.Nodes && at + (2 * Second) < draw.Until; turn++)
         {
             var node = turn % draw.Nodes;
-            if (upgrades) draw.Plan.Add(at, new UpgradeFault(node, LanguageLevel.Trial));
+            if (upgrades) draw.Plan.Add(at, new UpgradeFault(node, ClusterVersion.Trial));
             draw.Plan.Add(at, new DeployFault(node, draw.Prng.Between(Second / 2, 2 * Second)));
             at += draw.Prng.Between(3 * Second, 6 * Second);
         }

@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;
 
@@ -21,7 +22,7 @@ internal sealed record ReleaseFault(int Node, bool OptsOut) : Fault
     internal override void Inject(Simulator cluster)
     {
         var node = cluster.Nodes[Node];
-        node.ConfigureLevelRaising(Raising with { IsFirstStartAtLevel = node.Level < LanguageLevel.Trial }, OptsOut);
-        node.Upgrade(LanguageLevel.Trial);
+        node.ConfigureLevelRaising(Raising with { IsFirstStartAtLevel = node.Level < ClusterVersion.Trial }, OptsOut);
+        node.Upgrade(ClusterVersion.Trial);
     }
 }

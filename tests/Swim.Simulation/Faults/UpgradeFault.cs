@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
 namespace Swim.Simulation.Faults;
@@ -12,7 +13,7 @@ public sealed record UpgradeFault(int Node, int Level) : Fault
 
     internal override void Inject(Simulator cluster)
     {
-        if (Level > LanguageLevel.Spoken) new ReleaseFault(Node, OptsOut: true).Inject(cluster);
+        if (Level > ClusterVersion.Latest) new ReleaseFault(Node, OptsOut: true).Inject(cluster);
         else cluster.Nodes[Node].Upgrade(Level);
     }
 }

@@ -55,7 +55,7 @@ internal static class AutomaticLevelScenario
         for (var node = 0; node < nodes; node++)
         {
             var release = new ReleaseFault(node, OptsOut: node == optingOut);
-            List<(TimeSpan, Fault)> entry = [(TimeSpan.Zero, isNewCluster ? release : new UpgradeFault(node, LanguageLevel.Spoken))];
+            List<(TimeSpan, Fault)> entry = [(TimeSpan.Zero, isNewCluster ? release : new UpgradeFault(node, ClusterVersion.Latest))];
             if (!isNewCluster && node != straggler) entry.AddRange(RestartWith(release, prng.Between(From, UpgradedBy), prng));
             if (release.OptsOut && node != straggler && prng.Chance(500))
                 entry.AddRange(RestartWith(release with { OptsOut = false }, prng.Between(20 * Second, 40 * Second), prng));

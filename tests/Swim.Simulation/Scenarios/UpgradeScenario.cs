@@ -34,7 +34,7 @@ internal static class UpgradeScenario
     {
         var (faults, newcomer) = (new FaultPlan(), nodes - 1);
         var order = prng.Order(newcomer);
-        for (var node = 0; node < newcomer; node++) faults.Add(TimeSpan.Zero, new UpgradeFault(node, LanguageLevel.Trial));
+        for (var node = 0; node < newcomer; node++) faults.Add(TimeSpan.Zero, new UpgradeFault(node, ClusterVersion.Trial));
         faults.Add((TimeSpan.Zero, new AbsentFault(newcomer)), (At(9), new JoinFault(newcomer)));
         var size = newcomer / 2;
         faults.Split(At(8), At(10), order[..size], [.. order[size..], newcomer]);
@@ -43,7 +43,7 @@ internal static class UpgradeScenario
     }
 
     private static void Upgrade(FaultPlan faults, int node, TimeSpan at, TimeSpan takes) => faults.Add(
-        (at, new CrashFault(node, LosesPower: false)), (at, new UpgradeFault(node, LanguageLevel.Trial)),
+        (at, new CrashFault(node, LosesPower: false)), (at, new UpgradeFault(node, ClusterVersion.Trial)),
         (at + takes, new RestartFault(node)));
 
     private static ScenarioPlan PlanOf(FaultPlan faults, WorkloadPlan work, TimeSpan raiseFrom, TimeSpan healAt) => new()

@@ -43,7 +43,7 @@ internal sealed class HistoryForge(IDisk disk)
             }));
         }
 
-        Unsealing.WriteCheckpoint(_store, log);
+        OfflineCheckpoint.Write(_store, log);
     }
 
     private void AddFile(IEnumerable<(List<Cell> Cells, HistoryRow Row)> jobs)

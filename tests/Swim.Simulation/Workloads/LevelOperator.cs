@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using Swim.Core.Contract;
 using Swim.Core.Workflows;
 using Swim.Simulation.Everything;
@@ -15,7 +16,7 @@ internal static class LevelOperator
         {
             if (isRaised) return false;
             if (!mayRaise()) return !cluster.IsHealed;
-            caller.Ask(new RaiseLevelCommand(LanguageLevel.Trial), reply => isRaised |= reply is LevelAccepted);
+            caller.Ask(new RaiseLevelCommand(ClusterVersion.Trial), reply => isRaised |= reply is LevelAccepted);
             return true;
         }));
     }

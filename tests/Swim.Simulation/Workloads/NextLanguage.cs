@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using System.Text;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
@@ -12,7 +13,7 @@ internal static class NextLanguage
     {
         var written = Encoding.UTF8.GetString(run.Definition);
         written = written.Replace($"\"tool\":\"{ToolCatalog.Echo}\"", $"\"tool\":\"{ToolCatalog.Trial}\"", StringComparison.Ordinal);
-        var definition = WorkflowReader.FromCanonical(Encoding.UTF8.GetBytes(written), LanguageLevel.Trial).Definition!;
+        var definition = WorkflowReader.FromCanonical(Encoding.UTF8.GetBytes(written), ClusterVersion.Trial).Definition!;
         return new ExpectedRun(CanonicalWorkflow.Write(definition), run.Tasks);
     }
 }

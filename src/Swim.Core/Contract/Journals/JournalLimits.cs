@@ -7,24 +7,6 @@ namespace Swim.Core.Contract.Journals;
 /// </summary>
 internal static class JournalLimits
 {
-    /// <summary>The language level (feature version) that a node needs in order to run workflow methods.</summary>
-    public const int Level = LanguageLevel.OfMethods;
-
-    /// <summary>
-    /// The language level that a node needs for chains, in which a run continues as a new run, and for requests, which are signals whose
-    /// sender waits for a reply.
-    /// </summary>
-    public const int LevelOfChains = LanguageLevel.OfJobControl;
-
-    /// <summary>
-    /// The language level that a node needs for messages between workflows, for the deadlines and compensations of requests, and for chains
-    /// that count as one piece of work.
-    /// </summary>
-    public const int LevelOfMessages = LanguageLevel.OfQuorumChecks;
-
-    /// <summary>The language level from which a step may use a tool for which the run's submitter has no grant.</summary>
-    public const int LevelOfGrants = LanguageLevel.OfQuorumChecks;
-
     /// <summary>The maximum number of calls and waits in one run.</summary>
     public const int StepsMax = 50_000;
 

@@ -45,7 +45,7 @@ internal sealed class Connectivity
     /// <summary>The reported links, ordered by the IDs of their ends.</summary>
     public IReadOnlyList<ReportedLink> BrokenLinks { get; }
 
-    /// <summary>False if the reports are only shown, because a member is too old or has opted out.</summary>
+    /// <summary>False if the reports are only shown, because a member of the previous release has opted out.</summary>
     public bool IsEnforced { get; }
 
     /// <summary>True if the reports change no planner and no executor.</summary>

@@ -274,9 +274,6 @@ public sealed class Placement
     public MemberRecord? Ephemeral =>
         _members.Members.Values.FirstOrDefault(static member => member.Meta.IsEphemeral && member.State != MemberState.Left);
 
-    /// <summary>Returns the language level that the member supports, or 0 if the member is unknown.</summary>
-    public int LevelOf(NodeId node) => _byId.TryGetValue(node, out var member) ? member.Meta.Level : 0;
-
     /// <summary>
     /// Returns true if the member can run a task with these requirements. A flapping member qualifies only if all eligible members are
     /// flapping.

@@ -80,7 +80,7 @@ internal sealed class OriginWriter(TurnContext turn, CellStore store, CellWriter
     /// </summary>
     public void OnTick()
     {
-        if (turn.IsDiskFull) return;
+        if (turn.IsDiskFull || !turn.Settings.WritesOrigins) return;
         if (Origins.IsLocalUnwritten && HasWaitedForTurn())
             Write(ClusterOriginTracker.KeyOfOrigin(turn.Self), OriginCell.Encode(turn.Self, turn.Now.WallMs, Origins.LocalMembers));
         if (!Origins.IsJoinUnrecorded || Origins.IsLocalUnwritten || EarlierWriters.Any()) return;
@@ -117,7 +117,10 @@ internal sealed class OriginWriter(TurnContext turn, CellStore store, CellWriter
             _youngWork = (_youngWork?.Members ?? [.. members], store.Clock.Last);
     }
 
-    private void RecordOrigin(IEnumerable<NodeId> members) => Origins.AddLocalOrigin(members.Append(turn.Self));
+    private void RecordOrigin(IEnumerable<NodeId> members)
+    {
+        if (turn.Settings.WritesOrigins) Origins.AddLocalOrigin(members.Append(turn.Self));
+    }
 
     private void Write(CellKey key, byte[] payload)
     {

@@ -15,7 +15,7 @@ public sealed record WorkflowsRefused(int Bucket, IReadOnlyList<WorkflowId> Work
     public const int CountMax = 4_096;
 
     /// <summary>
-    /// A digest of the cluster origins that the sender knows (see <c>OriginWriter</c>). It is zero if the sender runs an older release.
+    /// A digest of the cluster origins that the sender knows (see <c>OriginWriter</c>).
     /// </summary>
     internal ulong Origins { get; init; }
 }

@@ -90,8 +90,8 @@ internal sealed class LevelRaiser(
         }
 
         // This is the whole migration of an older directory. A node of the previous release takes the level from the cell alone.
-        if (store.System.Level.Stored < LanguageLevel.Minimum && MayWrite && !IsNewCluster)
-            WriteMarker(SystemCells.KeyOfLevel(LanguageLevel.Minimum));
+        if (store.System.Level.Stored < ClusterVersion.Minimum && MayWrite && !IsNewCluster)
+            WriteMarker(SystemCells.KeyOfLevel(ClusterVersion.Minimum));
 
         var elapsed = turn.Now.Since(_lastCheckTicks ?? turn.Now.Ticks);
         _lastCheckTicks = turn.Now.Ticks;

@@ -21,9 +21,6 @@ public sealed record PushCells(IReadOnlyList<DeltaFrame> Frames) : PeerMessage
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PushAck(int Bucket, ulong Writer, ulong SeenUpTo) : PeerMessage
 {
-    /// <summary>The lowest language level of nodes that understand <see cref="BeyondGap"/>.</summary>
-    public const int BeyondGapLevel = 3;
-
     /// <summary>
     /// Gets a range of later writes that are on the sender's disk too. Only a new owner sets it, while it is still copying the writes in
     /// between.

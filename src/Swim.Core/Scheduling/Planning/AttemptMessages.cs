@@ -124,12 +124,11 @@ public sealed record AttemptEnded(AttemptId Attempt, AttemptOutcome Outcome) : P
     public string LostWorker { get; init; } = "";
 
     /// <summary>
-    /// True for an outcome that a handler reported after its attempt was abandoned. It only affects the attempt's compensation, and is sent
-    /// only to nodes that support <see cref="LanguageLevel.OfLongOperation"/>.
+    /// True for an outcome that a handler reported after its attempt was abandoned. It only affects the attempt's compensation.
     /// </summary>
     internal bool IsLate { get; init; }
 
-    /// <summary>True if the message uses only fields that the first release can read.</summary>
+    /// <summary>True if the message fits its short form on the wire.</summary>
     internal bool IsPlain => Notes is null && !IsFromWorker && HandlerAttempts == 0;
 
     /// <inheritdoc/>

@@ -21,10 +21,10 @@ public sealed record CreditDemand(ulong PlannerEpoch, ulong ExecutorEpoch, int D
     /// <summary>The worker group whose slots are requested, or 0 for the executor's own slots.</summary>
     public long Group { get; init; }
 
-    /// <summary>A summary of the waiting tasks, most urgent first. The first release neither sends nor reads it.</summary>
+    /// <summary>A summary of the waiting tasks, most urgent first.</summary>
     public IReadOnlyList<Bid> Bids { get; init; } = [];
 
-    /// <summary>True if the message uses only fields that the first release can read.</summary>
+    /// <summary>True if the message fits its short form on the wire.</summary>
     internal bool IsPlain => Group == 0 && Bids.Count == 0;
 
     /// <inheritdoc/>
@@ -51,13 +51,13 @@ public sealed record CreditGrant(ulong ExecutorEpoch, ulong PlannerEpoch, long G
     /// <summary>The worker group whose slots are granted, or 0 for the executor's own slots.</summary>
     public long Group { get; init; }
 
-    /// <summary>The state of the executor's other slots. The first release neither sends nor reads it.</summary>
+    /// <summary>The state of the executor's other slots.</summary>
     public SlotLoad Load { get; init; }
 
     /// <summary>The fairness keys for which the newest credits were granted. It is empty if the planner sent only one bid.</summary>
     public IReadOnlyList<ulong> Keys { get; init; } = [];
 
-    /// <summary>True if the message uses only fields that the first release can read.</summary>
+    /// <summary>True if the message fits its short form on the wire.</summary>
     internal bool IsPlain => Group == 0 && Load == default && Keys.Count == 0;
 
     /// <inheritdoc/>

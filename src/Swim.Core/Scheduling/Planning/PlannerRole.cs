@@ -24,7 +24,11 @@ internal sealed class PlannerRole(
         if (takeover.IsInProgress(bucket) || refusals.IsProbablyDeleted(workflow)) return false;
         if (readiness.AwaitsMissingPeer) return false;
         if (turn.Placement.IsDemoted && demoted.IsLeftToOthers(store.Find(workflow))) return false;
-        return !store.System.Pause.IsPaused || IsStoppingOrFinished(store.Find(workflow));
+        var cells = store.Find(workflow);
+        if (store.System.Pause.IsPaused && !IsStoppingOrFinished(cells)) return false;
+
+        // A workflow can arrive before the cell of its level, while a member that can't run it still seems to be up.
+        return cells is null || store.System.Level.IsActive(cells.Level);
     }
 
     /// <summary>

@@ -75,9 +75,9 @@ internal sealed class TaskPlanner(
             && ControlFlowPlanner.TryWaitForLoopCapacity(cells, task)) action = NextAction.Release;
         Perform(action, cells, run, task, status, dequeued);
 
-        // Only a document of `Scheduling.Level` or above can have limits. In any document, though, a task that has lost attempts may hold
+        // A document of the first format has no limits. In any document, though, a task that has lost attempts may hold
         // the permit that keeps suspected causes of crashes apart (see `TrialGate`).
-        var mayBeHeld = run.Definition.Level >= Scheduling.Level || cells.MayHave(CellKind.AttemptEnd);
+        var mayBeHeld = run.Definition.Level >= DocumentFormat.SchedulingSettings || cells.MayHave(CellKind.AttemptEnd);
         if (mayBeHeld && !task.IsControl) UpdateLimits(cells, run, task);
     }
 

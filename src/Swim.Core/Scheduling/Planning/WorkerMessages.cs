@@ -61,9 +61,6 @@ public sealed record AttemptsHeld(ulong ExecutorEpoch, IReadOnlyList<HeldAttempt
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AttemptHasKey(AttemptId Attempt) : PeerMessage
 {
-    /// <summary>The language level that introduced this message.</summary>
-    public const int Level = 3;
-
     /// <summary>
     /// True if a success still counts while the executor waits for the handler to stop. The workflow then knows of that success before it
     /// continues.

@@ -26,7 +26,7 @@ internal static class UnreadableEntryRemover
     public static long Run(IDisk disk, NodeId owner, long memoryBytes)
     {
         var store = new CellStore(
-            new HybridLogicalClock(), new StoreResources(LanguageLevel.Spoken, memoryBytes, new IndexLimits(IndexBytes)));
+            new HybridLogicalClock(), new StoreResources(ClusterVersion.Latest, memoryBytes, new IndexLimits(IndexBytes)));
         using var swap = store.Resources.IndexPages.Swap = new IndexSwap(disk);
         store.ReadHistoryFrom(disk);
         using var log = CellLog.Open(disk, new CellLogOptions { Owner = owner }, store.Receiver, out var report);
@@ -43,7 +43,7 @@ internal static class UnreadableEntryRemover
         }
 
         if (damagedFiles.Count == 0) return 0;
-        Unsealing.WriteCheckpoint(store, log);
+        OfflineCheckpoint.Write(store, log);
         foreach (var name in disk.List().Intersect(damagedFiles.Where(static file => file.IsDead).Select(static file => file.Name)))
             disk.Delete(name);
         disk.SyncDirectory();

@@ -93,7 +93,7 @@ internal sealed class BackupReader
     {
         var frame = DeltaFrameCodec.Read(ref from);
         Malformed.ThrowUnless(frame.Cells.All(cell => FrameIntake.IsWellFormed(cell, frame.Bucket)), "all cells are well-formed");
-        if (frame.Cells.Any(static cell => cell.Key is { Kind: CellKind.LevelRaised, Subkey.A: > LanguageLevel.Spoken }))
+        if (frame.Cells.Any(static cell => cell.Key is { Kind: CellKind.LevelRaised, Subkey.A: > ClusterVersion.Latest }))
             throw new BackupException("Its cluster has used a newer version of the workflow language. Restore it with a newer swim.");
         return new BackupCells(frame, from.ReadBoolean());
     }

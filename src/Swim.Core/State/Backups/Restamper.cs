@@ -60,7 +60,7 @@ internal sealed class Restamper(IDisk disk, NodeId owner, long memoryBytes)
         _store.MarkDirty(_store.Buckets.Select(static bucket => bucket.Number));
 
         // `Unsealing` has the code that the offline tools share for writing a checkpoint.
-        Unsealing.WriteCheckpoint(_store, log);
+        OfflineCheckpoint.Write(_store, log);
         return new Restamped(_restampedCells, aheadMs);
     }
 

@@ -95,14 +95,12 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
             restored = restored with { DoubtfulMessages = doubtful };
         _store.MarkDirty(_store.Buckets.Select(static bucket => bucket.Number));
         log.RequireLevel(_store.System.Level.Read(_store));
-        // Nothing is unarchived here. The offline tools merely share this method.
-        Unsealing.WriteCheckpoint(_store, log);
+        OfflineCheckpoint.Write(_store, log);
         return restored;
     }
 
     internal static CellStore CreateStore(long memory) =>
-        // `Spoken` is the highest language level (feature version) that this release supports.
-        new(new HybridLogicalClock(), new StoreResources(LanguageLevel.Spoken, memory, new IndexLimits(Math.Min(16 << 20, memory / 16))));
+        new(new HybridLogicalClock(), new StoreResources(ClusterVersion.Latest, memory, new IndexLimits(Math.Min(16 << 20, memory / 16))));
 
     /// <summary>Keeps only as much derived state as a running node does, so that the workflow uses the same memory.</summary>
     internal static void TrimDerivedState(WorkflowCells cells)
@@ -170,7 +168,7 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
     {
         _store.UseWriter(WriterId.Next(self, 0, isShared: false, now.WallMs, prng));
         var authorAndTime = SystemCells.Encode(self, now.WallMs);
-        var level = Math.Max(_store.System.Level.Read(_store), LanguageLevel.Minimum);
+        var level = Math.Max(_store.System.Level.Read(_store), ClusterVersion.Minimum);
         Write(SystemCells.KeyOfLevel(level), authorAndTime, Buckets.System, now);
         Write(ClusterOriginTracker.KeyOfOrigin(self), authorAndTime, Buckets.System, now);
         Write(ClusterPause.Key, ClusterPause.Encode(isPaused: true), Buckets.System, now);

@@ -9,7 +9,7 @@ namespace Swim.Core.Cells;
 /// passes it to each bucket.
 /// </summary>
 internal sealed class StoreResources(
-    int level = LanguageLevel.Spoken, long memoryBytes = MemoryShares.Unbounded, IndexLimits? indexLimits = null)
+    int level = ClusterVersion.Latest, long memoryBytes = MemoryShares.Unbounded, IndexLimits? indexLimits = null)
 {
     /// <summary>The node's memory limit, divided into size limits and pressure thresholds.</summary>
     public MemoryShares Shares { get; } = new(memoryBytes);

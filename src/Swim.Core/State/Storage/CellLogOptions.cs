@@ -44,7 +44,7 @@ public sealed record CellLogOptions
     public bool AcceptsDamage { get; init; }
 
     /// <summary>The highest language level whose log can be opened. Only tests and the simulator change it.</summary>
-    internal int Level { get; init; } = LanguageLevel.Spoken;
+    internal int Level { get; init; } = ClusterVersion.Latest;
 
     /// <summary>Returns a message for each invalid value. The sequence is empty if the options are valid.</summary>
     public IEnumerable<string> Validate()

@@ -44,7 +44,7 @@ internal readonly record struct SegmentHeader(NodeId Owner, long FirstPosition, 
     /// header is damaged, which loses no record. If the header is intact but different, throws <see cref="LogFormatException"/> for a
     /// version that <paramref name="level"/> doesn't support, or <see cref="CorruptLogException"/> for another node or position.
     /// </summary>
-    public uint? ReadVersion(IDiskFile file, int level = LanguageLevel.Spoken)
+    public uint? ReadVersion(IDiskFile file, int level = ClusterVersion.Latest)
     {
         if (TryRead(file, level) is not { } actual) return null;
         if (actual.FirstPosition != FirstPosition)
@@ -58,7 +58,7 @@ internal readonly record struct SegmentHeader(NodeId Owner, long FirstPosition, 
     /// Reads the header of <paramref name="file"/>, or returns null if it is damaged. Throws for an unsupported format version, which
     /// is detectable because the header's own layout never changes.
     /// </summary>
-    public static SegmentHeader? TryRead(IDiskFile file, int level = LanguageLevel.Spoken)
+    public static SegmentHeader? TryRead(IDiskFile file, int level = ClusterVersion.Latest)
     {
         Span<byte> bytes = stackalloc byte[Size];
         if (file.Read(0, bytes) < Size || !bytes[..8].SequenceEqual(Magic)) return null;

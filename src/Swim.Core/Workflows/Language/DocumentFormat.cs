@@ -1,9 +1,11 @@
+using Swim.Core.Primitives;
+
 namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Defines the versions of the document format. A canonical document records the oldest format that has all its features as <c>$level</c>,
 /// or omits the field if it needs none of these. The field is hashed into the workflow's ID, so the number of a feature must never change.
-/// A new format takes the number of the <see cref="LanguageLevel"/> that must be active before such a document is stored.
+/// A new format takes the number of the <see cref="ClusterVersion"/> that must be active before such a document is stored.
 /// </summary>
 internal static class DocumentFormat
 {

@@ -11,9 +11,6 @@ namespace Swim.Core.Workflows;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RunZone(string Name, int OffsetMinutes)
 {
-    /// <summary>The language level from which runs have a time zone.</summary>
-    public const int Level = 3;
-
     private const int OffsetMinutesMax = 24 * 60;
 
     /// <summary>The zone of a workflow that no schedule has started.</summary>

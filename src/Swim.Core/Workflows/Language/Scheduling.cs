@@ -10,9 +10,6 @@ namespace Swim.Core.Workflows;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Scheduling
 {
-    /// <summary>The language level that introduced scheduling settings.</summary>
-    public const int Level = 1;
-
     /// <summary>The settings of a task that specifies none.</summary>
     public static readonly Scheduling Default = new();
 

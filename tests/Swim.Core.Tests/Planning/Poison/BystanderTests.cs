@@ -138,17 +138,6 @@ public sealed class BystanderTests
         AssertAllRun(cluster, [healthy]);
     }
 
-    [Fact]
-    public void Beside_older_nodes_the_killer_is_poisoned_and_nothing_new_is_stored()
-    {
-        var cluster = new CrashingCluster(3, Host.Worker, static node => node == 1 ? LanguageLevel.Spoken : LanguageLevel.OfLongOperation - 1);
-        var killer = cluster.Submit(killsAfterMs: 500);
-
-        Assert.Equal(("POISONED", 3), (cluster.FailureOf(killer), cluster.Crashes));
-        var ends = cluster.Cluster.Replicas[new NodeId(1)].Find(killer)!.EndsOf(0, 0);
-        Assert.Equal([null, null, null], ends.Select(static one => one.End.RunMs));
-    }
-
     private static List<WorkflowId> Submit(CrashingCluster cluster, int count) => [.. Enumerable.Range(0, count).Select(_ => cluster.Submit())];
 
     private static void AssertAllRun(CrashingCluster cluster, List<WorkflowId> jobs)

@@ -167,8 +167,8 @@ public sealed class EarlyJoinTests
             _oldNodes = oldNodes;
             First = [.. Enumerable.Range(1, first)];
             Cluster = new KernelCluster(
-                first + second, absent: first + second, adjust: static (_, usual) => usual with { Forgetting = Forgetting },
-                levels: node => node <= _oldNodes ? LanguageLevel.OfFailures : LanguageLevel.Spoken);
+                first + second, absent: first + second,
+                adjust: (node, usual) => usual with { Forgetting = Forgetting, WritesOrigins = node > _oldNodes });
             Cluster.StartApart(First);
             if (second > 0) Cluster.StartApart([.. Enumerable.Range(first + 1, second)]);
             Cluster.RunFor(2_000);

@@ -129,7 +129,7 @@ public sealed class ForgettingTests
             """;
         var cluster = new KernelCluster(3, adjust: static (_, usual) => usual with { Forgetting = _quick });
         cluster.RunFor(2_000);
-        Assert.IsType<LevelAccepted>(cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.Spoken)));
+        Assert.IsType<LevelAccepted>(cluster.Ask(1, new RaiseLevelCommand(ClusterVersion.Latest)));
         for (var key = 0; key < 30; key++) Submit(cluster, Mail, $"mail-{key}");
         cluster.RunFor(1_000);
         var copied = cluster.LogOf(3).Count;

@@ -59,7 +59,7 @@ internal sealed class LogReplay(Simulator cluster, SimNode node)
             OnAllDamaged = receiver.OnAllDamaged + (() => _damaged.UnionWith(Enumerable.Range(0, Buckets.CountOfAll))),
         };
         _store.ReadHistoryFrom(disk);
-        var options = cluster.World.LogSizes with { Owner = node.Id, AcceptsDamage = node.DecayCount > 0, Level = LanguageLevel.Trial };
+        var options = cluster.World.LogSizes with { Owner = node.Id, AcceptsDamage = node.DecayCount > 0, Level = ClusterVersion.Trial };
         using var log = CellLog.Open(disk, options, receiver, out _);
         return log.Position;
     }

@@ -33,7 +33,7 @@ internal sealed class ReturnedWorkflowStarter(
         // The claim was made on another side of a partition, and its cells haven't arrived yet.
         if (task.Inputs.Count > 0 && inputs is null && status?.Detail.Token != attempt.Token) return false;
         var body = WorkflowReader.FromCanonical(canonical.Span, turn.Settings.Level).Definition;
-        if (store.System.Level.Value < body?.Level) return false;
+        if (body is not null && !store.System.Level.IsActive(body.Level)) return false;
         if (attempt.Attempt == int.MaxValue) return true;
         if (body is not null && !holds.TryPermitChild(cells, attempt.Task, attempt.Generation, body)) return false;
         // The number is higher than that of any attempt of the handler, so that late reports from those attempts are ignored.

@@ -78,7 +78,7 @@ internal sealed class LossHandler(
         var delay = LossPolicy.RetryDelayOf(cells, task, status.Generation);
         // The next attempt may wait long for votes or a slot, and the task must not appear to be running meanwhile. Nor can the key rules
         // supersede a job that appears to be running.
-        if (cells.Level >= Scheduling.Level || run.Definition.Consistency == WorkflowConsistency.Majority
+        if (cells.Level >= DocumentFormat.SchedulingSettings || run.Definition.Consistency == WorkflowConsistency.Majority
             || JobKeyEnforcer.MayStop(cells))
         {
             var (timestamp, dueMs) = (writes.NextTimestamp(), turn.Now.WallMs + (long)delay.TotalMilliseconds);

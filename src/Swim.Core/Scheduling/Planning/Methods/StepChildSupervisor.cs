@@ -21,7 +21,6 @@ internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, Run
 {
     private readonly EffectWriter _effects = new(turn, writes);
     private readonly TaskReopener _reopener = new(turn, writes);
-    private bool _hasReportedSharedCompensation;
 
     /// <summary>Stops a child whose step is closed. Returns false while the journal entry that started the child hasn't arrived.</summary>
     public static bool MayPlan(RunWriter writes, WorkflowCells child, WorkflowCells root)
@@ -184,13 +183,6 @@ internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, Run
         var document = stored.Documents[command.Document];
         var task = store.ParseDefinition(document)?.Tasks is [var only] ? only : null;
         var lineage = LineageOf(root, step, isWorkflow: task?.RunsWorkflow == true);
-        if (command is { RequestStep: > 0, RollsBackWithRequest: false } && task?.Compensation is not null
-            && !_hasReportedSharedCompensation)
-        {
-            _hasReportedSharedCompensation = true;
-            turn.Outbox.Notify(new CompensationLeftWithRun(root.Id, step.Name));
-        }
-
         store.Budget.Spend(TurnBudget.EvaluationCost);
         writes.WriteChild(id, root.Submission!, document, command.Json.ToArray(), lineage.Encode(), StepHeaders.OfRequest(root, step));
         replans.AddNow(id);

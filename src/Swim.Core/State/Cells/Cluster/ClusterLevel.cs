@@ -21,10 +21,13 @@ internal sealed class ClusterLevel
     private int _reported;
 
     /// <summary>The level in use.</summary>
-    public int Value => Math.Max(Stored, LanguageLevel.Minimum);
+    public int Value => Math.Max(Stored, ClusterVersion.Minimum);
 
     /// <summary>The highest level that has a cell, or 0.</summary>
     public int Stored { get; private set; }
+
+    /// <summary>Returns true if the cluster may store and send what needs this level.</summary>
+    public bool IsActive(int level) => level <= Value;
 
     /// <summary>Rereads the system bucket if it has changed. Returns true if the stored level has increased since the last call.</summary>
     public bool Refresh(CellStore store)

@@ -10,7 +10,7 @@ namespace Swim.Core.Cells;
 /// definition is evicted first, and workflows that use it keep their reference. Documents that differ only in their labels and a
 /// concurrency key are variants, which share most of one parsed definition.
 /// </summary>
-internal sealed class DefinitionCache(int level = LanguageLevel.Spoken, long bytesMax = DefinitionCache.BytesMax)
+internal sealed class DefinitionCache(int level = ClusterVersion.Latest, long bytesMax = DefinitionCache.BytesMax)
 {
     /// <summary>
     /// The maximum total of cached canonical bytes, not counting the latest document. The parsed definitions take about ten times as much.

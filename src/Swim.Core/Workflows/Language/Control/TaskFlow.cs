@@ -8,9 +8,6 @@ namespace Swim.Core.Workflows.Control;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TaskFlow
 {
-    /// <summary>The language level that introduced control flow.</summary>
-    public const int Level = 2;
-
     /// <summary>The settings of a task that runs once, after all its dependencies have succeeded.</summary>
     public static readonly TaskFlow Default = new();
 

@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using System.ComponentModel;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
@@ -78,7 +79,7 @@ public static class ToolCatalog
         {
             Level = DocumentFormat.ControlFlow,
         },
-        new(Trial, [new("value", ArgumentType.Any, true)]) { Output = null, Level = LanguageLevel.Trial },
+        new(Trial, [new("value", ArgumentType.Any, true)]) { Output = null, Level = ClusterVersion.Trial },
     ];
 
     /// <summary>The names of the tools that this version supports, in the order of the documentation.</summary>

@@ -7,10 +7,10 @@ namespace Swim.Core.Sealing;
 
 /// <summary>Writes checkpoints for the tools that modify the data directory of a stopped node.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class Unsealing
+public static class OfflineCheckpoint
 {
     /// <summary>Synchronously writes a checkpoint with all changes in the store.</summary>
-    internal static void WriteCheckpoint(CellStore store, CellLog log)
+    public static void Write(CellStore store, CellLog log)
     {
         // A checkpoint must cover a later record than the previous checkpoint did, so an empty record is appended first.
         var outbox = new Outbox();
