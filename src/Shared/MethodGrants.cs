@@ -1,7 +1,7 @@
 #if SWIM_CLIENT
 namespace Swim.Client.Syntax;
 #else
-namespace Swim.Core.Workflows.Tools;
+namespace Swim.Core.Workflows;
 #endif
 
 /// <summary>

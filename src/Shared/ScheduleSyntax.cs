@@ -1,7 +1,7 @@
 #if SWIM_CLIENT
 namespace Swim.Client.Syntax;
 #else
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Workflows;
 #endif

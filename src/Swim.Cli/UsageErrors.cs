@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 
 namespace Swim.Cli;
 

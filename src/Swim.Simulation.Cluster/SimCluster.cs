@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 using Swim.Simulation.Network;
 using Swim.Simulation.Nodes;
@@ -10,8 +9,7 @@ namespace Swim.Simulation;
 /// A simulated cluster, whose nodes run the production core with a virtual clock, network and disks. The same seed produces the same run,
 /// event for event, in every process. A cluster is single-threaded, but separate clusters share nothing and can run in parallel.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public class SimCluster
+internal class SimCluster
 {
     private readonly SimNode[] _nodes;
 

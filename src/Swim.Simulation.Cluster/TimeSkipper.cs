@@ -1,7 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Storage;
+using Swim.Core.State;
 
 namespace Swim.Simulation;
 

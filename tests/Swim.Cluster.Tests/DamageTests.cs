@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Swim.Client;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Swim.Client;
 using Swim.Core.Replication;
+using Swim.Core.Workflows;
 using Swim.V1;
 using Xunit;
 using Task = System.Threading.Tasks.Task;

@@ -3,12 +3,12 @@ using Swim.Client;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Disk;
 using Swim.V1;
 using Xunit;
-using WorkflowState = Swim.V1.WorkflowState;
 using Task = System.Threading.Tasks.Task;
+using WorkflowState = Swim.V1.WorkflowState;
 
 namespace Swim.Cluster.Tests;
 

@@ -1,5 +1,5 @@
 using Swim.Core.Kernel;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 
 namespace Swim.Cluster.Tests;
@@ -24,7 +24,7 @@ internal static class StablePlanners
             return true;
         });
 
-    private static bool IsStable(Placement placement, ReplicaCore replica, int members) =>
+    private static bool IsStable(PlacementView placement, ReplicaCore replica, int members) =>
         placement.Map.Members.Length == members
         && replica.InitialSyncCount == 0
         && Enumerable.Range(0, Buckets.Count)

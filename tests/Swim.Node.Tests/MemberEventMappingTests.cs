@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Node.Grpc;
@@ -12,7 +12,7 @@ namespace Swim.Node.Tests;
 /// <summary>What followers of the members are told in words.</summary>
 public sealed class MemberEventMappingTests
 {
-    public static TheoryData<Notice, string, string> Told => new()
+    public static TheoryData<object, string, string> Told => new()
     {
         { new HearsNobody(TimeSpan.FromSeconds(3)), "HearsNobody", "isolated for 3000 ms: it reports no member as suspect for now" },
         { new ClockIsOff(-700), "ClockOff", "700 ms behind the others: it accepts no writes" },
@@ -24,7 +24,7 @@ public sealed class MemberEventMappingTests
     };
 
     [Theory, MemberData(nameof(Told))]
-    public void Trouble_of_clocks_ears_and_members_that_flap_is_told(Notice notice, string kind, string detail)
+    internal void Trouble_of_clocks_ears_and_members_that_flap_is_told(Notice notice, string kind, string detail)
     {
         var told = MemberEventMapping.ToProto(new MemberEventUpdate(notice, null, 5), null!, static _ => null!)!.Event;
         Assert.Equal((kind, detail, 5), (told.Kind.ToString(), told.Detail, told.UnixMs));

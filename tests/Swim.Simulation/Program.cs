@@ -9,7 +9,7 @@ using Swim.Simulation.Shrinking;
 namespace Swim.Simulation;
 
 /// <summary>The command <c>swim-sim</c>. Exit codes: 0 every promise held in every run, 1 not so, 2 the command line is wrong.</summary>
-public static class Program
+internal static class Program
 {
     private const string NoAssertionsFlag = "--no-assertions";
 

@@ -13,7 +13,7 @@ using Swim.Simulation.Workers;
 namespace Swim.Simulation;
 
 /// <summary>A simulated cluster with its faults, its workers, and those who watch it.</summary>
-public sealed class Simulator : SimCluster
+internal sealed class Simulator : SimCluster
 {
     private FaultEvidence? _evidence;
 

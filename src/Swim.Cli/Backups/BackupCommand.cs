@@ -2,8 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Grpc.Core;
 using Swim.Client;
-using Swim.Core.Backups;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Disk;
 
 namespace Swim.Cli.Backups;

@@ -1,8 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Swim.Cli.Output;
-using Swim.Core.Backups;
-using Swim.Core.Cells;
+using Swim.Core.State;
 
 namespace Swim.Cli.Backups;
 

@@ -2,9 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Swim.Cli.Output;
 using Swim.Client;
-using Swim.Core.Backups;
-using Swim.Core.Cells;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Swim.Cli.Completion;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 
 namespace Swim.Cli.Commands;
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Swim.Node.Documents;
 
 namespace Swim.Cli.Commands;

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Swim.Node.Documents;
 
 namespace Swim.Cli.Commands;

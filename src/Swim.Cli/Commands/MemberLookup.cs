@@ -1,4 +1,4 @@
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Swim.Node.Grpc;
 using Swim.V1;
 

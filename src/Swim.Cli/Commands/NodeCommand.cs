@@ -3,7 +3,7 @@ using System.CommandLine.Parsing;
 using System.Net.Sockets;
 using Swim.Cli.Security;
 using Swim.Client;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;

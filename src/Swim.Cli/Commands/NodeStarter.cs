@@ -1,4 +1,4 @@
-using Swim.Core.Pools.Elastic;
+using Swim.Core.Scheduling;
 using Swim.Node;
 using Swim.Node.Configuration;
 using Swim.Node.Security.Joining;

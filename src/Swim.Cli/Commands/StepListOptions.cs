@@ -2,7 +2,7 @@ using System.CommandLine;
 using Grpc.Core;
 using Swim.Cli.Output;
 using Swim.Client;
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
 

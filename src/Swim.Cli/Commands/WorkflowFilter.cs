@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Swim.Cli.Output;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Swim.V1;
 
 namespace Swim.Cli.Commands;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Swim.Client;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 
 namespace Swim.Cli.Contexts;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Disk;
 
 namespace Swim.Cli.Dev;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Swim.Cli.Output;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Configuration;
 
 namespace Swim.Cli.Dev;

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Swim.Client;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 using Swim.V1;
 
 namespace Swim.Cli.Graphs;

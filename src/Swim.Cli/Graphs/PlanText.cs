@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Swim.Cli.Output;
-using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows;
 
 namespace Swim.Cli.Graphs;
 

@@ -1,8 +1,7 @@
 using System.CommandLine;
 using Swim.Cli.Quarantine;
 using Swim.Client;
-using Swim.Core.Cells;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Disk;
 using Command = System.CommandLine.Command;
 

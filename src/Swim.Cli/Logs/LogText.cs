@@ -1,8 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Swim.Cli.Output;
-using Swim.Core.Cells;
-using Swim.Core.Storage;
+using Swim.Core.State;
 
 namespace Swim.Cli.Logs;
 

@@ -1,4 +1,4 @@
-using Swim.Core.Cells;
+using Swim.Core.State;
 using Swim.Node.Configuration;
 
 namespace Swim.Cli.Logs;

@@ -1,8 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Swim.Client;
-using Swim.Core.Backups;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Command = System.CommandLine.Command;

@@ -4,10 +4,8 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Reading;
 using Swim.Node.Documents;
-using StoredVariables = Swim.Core.Workflows.Control.Variables;
+using StoredVariables = Swim.Core.Workflows.Variables;
 
 namespace Swim.Cli.Quarantine;
 

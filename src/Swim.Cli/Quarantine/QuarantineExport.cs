@@ -1,6 +1,6 @@
 using System.Text;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.State;
 using Swim.Node.Disk;
 
 namespace Swim.Cli.Quarantine;

@@ -1,8 +1,6 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Schedules;
-using Swim.Core.Storage;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
 namespace Swim.Cli.Quarantine;
 

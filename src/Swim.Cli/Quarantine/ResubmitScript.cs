@@ -1,7 +1,7 @@
 using System.Text;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using static Swim.Cli.Output.ShellOption;
 
 namespace Swim.Cli.Quarantine;

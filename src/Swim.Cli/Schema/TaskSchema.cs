@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Tools;
 using static Swim.Cli.Schema.SchemaBuilder;
 
 namespace Swim.Cli.Schema;

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 using static Swim.Cli.Schema.SchemaBuilder;
 
 namespace Swim.Cli.Schema;

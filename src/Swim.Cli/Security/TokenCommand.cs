@@ -5,7 +5,6 @@ using Swim.Client;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 using Swim.Node.Security.Joining;
 using Swim.Node.Trust;
 

@@ -1,8 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Repair;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 
 namespace Swim.Core.Api;
 

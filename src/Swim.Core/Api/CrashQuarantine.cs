@@ -1,9 +1,8 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 
 namespace Swim.Core.Api;
 
@@ -11,12 +10,10 @@ namespace Swim.Core.Api;
 /// A workflow or schedule that this node has quarantined, because it repeatedly crashed or hung the node. The namespace and the schedule's
 /// name are empty if the node doesn't store it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Offender(WorkflowId Id, string Namespace, string Schedule);
+internal sealed record Offender(WorkflowId Id, string Namespace, string Schedule);
 
 /// <summary>Reports that a quarantined workflow or schedule was deleted, which ends its quarantine.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OffenderDeleted(WorkflowId Id) : Notice;
+internal sealed record OffenderDeleted(WorkflowId Id) : Notice;
 
 /// <summary>
 /// Guards the workflows and schedules that are quarantined because they crashed or hung this node. Even reading one could stop the node

@@ -1,8 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
 namespace Swim.Core.Api;
 
@@ -24,7 +23,7 @@ internal static class Election
     /// <summary>
     /// Returns the live members that have votes from live members. They are ordered by the most votes, and then by the lowest ID.
     /// </summary>
-    public static VoteCount[] Count(CellStore store, Placement placement)
+    public static VoteCount[] Count(CellStore store, PlacementView placement)
     {
         var counters = new SortedDictionary<NodeId, PnCounter>();
         foreach (var voter in placement.LivePeers.Append(placement.Self))

@@ -1,23 +1,11 @@
 using System.Globalization;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Consensus;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Ownership;
-using Swim.Core.Planning;
-using Swim.Core.Planning.Majority;
-using Swim.Core.Planning.Queue;
-using Swim.Core.Pools;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Keys;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Api;
 

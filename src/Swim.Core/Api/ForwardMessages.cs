@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
@@ -8,8 +7,7 @@ namespace Swim.Core.Api;
 /// A message that forwards a command to an owner of its bucket. The owner replies with a <c>ForwardAnswer</c> that has the same request
 /// number.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Forward(long Request, Command Command) : PeerMessage
+internal sealed record Forward(long Request, Command Command) : PeerMessage
 {
     /// <summary>The lowest request number.</summary>
     public const long FirstNumber = 1L << 62;
@@ -24,8 +22,7 @@ public sealed record Forward(long Request, Command Command) : PeerMessage
 }
 
 /// <summary>The owner's reply to a <see cref="Forward"/> message.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ForwardAnswer(long Request, Reply Reply) : PeerMessage
+internal sealed record ForwardAnswer(long Request, Reply Reply) : PeerMessage
 {
     internal override bool JoinsTurn => true;
 }
@@ -34,8 +31,7 @@ public sealed record ForwardAnswer(long Request, Reply Reply) : PeerMessage
 /// Reports that an owner is still searching its history files for its part of a list, so that the requesting node doesn't try another
 /// owner.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ListUnderWay(long Request) : PeerMessage
+internal sealed record ListUnderWay(long Request) : PeerMessage
 {
     internal static WireForm<ListUnderWay> Form =>
         new(1, static (ref to, message) => to.Write(message.Request), static (ref from) => new(from.ReadInt64()));

@@ -1,8 +1,6 @@
-using Swim.Core.Consensus.Checks;
-using Swim.Core.Planning.Holds;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Repair;
+using Swim.Core.Scheduling;
 
 namespace Swim.Core.Api;
 

@@ -1,8 +1,6 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Claims;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;

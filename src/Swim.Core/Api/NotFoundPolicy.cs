@@ -1,7 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Repair;
 
 namespace Swim.Core.Api;
 

@@ -1,14 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Planning;
-using Swim.Core.Planning.Control;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;

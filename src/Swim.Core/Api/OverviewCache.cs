@@ -1,10 +1,8 @@
-using Swim.Core.Consensus;
 using Swim.Core.Contract;
-using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Activities;
+using Swim.Core.Scheduling;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 

@@ -1,6 +1,5 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
 using Swim.Core.Workflows;
 using static Swim.Core.Contract.OverviewPart;
 

@@ -1,6 +1,6 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Replication;
+using Swim.Core.State;
 
 namespace Swim.Core.Api;
 

@@ -1,5 +1,5 @@
 using Swim.Core.Contract;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Api;
@@ -35,7 +35,7 @@ internal sealed class PendingList(long commandId, PageCommand list, long startTi
     /// Assigns each unrequested bucket to an acting owner, moving on to the next owner each time that the bucket is retried. A bucket
     /// without an acting owner stays unrequested.
     /// </summary>
-    public SortedDictionary<NodeId, BucketSet> AssignToOwners(Placement placement)
+    public SortedDictionary<NodeId, BucketSet> AssignToOwners(PlacementView placement)
     {
         var bucketsByOwner = new SortedDictionary<NodeId, BucketSet>();
         var ownerless = new BucketSet();
@@ -87,7 +87,7 @@ internal sealed class PendingList(long commandId, PageCommand list, long startTi
     /// Expires the requests that were sent by <paramref name="cutoffTicks"/>, or to a node that is now down, so that their buckets are
     /// requested again. Returns the numbers of those requests.
     /// </summary>
-    public List<long> Expire(long cutoffTicks, Placement placement)
+    public List<long> Expire(long cutoffTicks, PlacementView placement)
     {
         var late = _outstanding.Where(pending => pending.Value.SentTicks <= cutoffTicks || placement.IsDown(pending.Value.Node)).ToList();
         foreach (var (request, partRequest) in late)
@@ -102,7 +102,7 @@ internal sealed class PendingList(long commandId, PageCommand list, long startTi
     /// <summary>
     /// Returns the page so far. A bucket whose home owners are all down counts as missing, because a stand-in may not have their data.
     /// </summary>
-    public PageReply BuildReply(Placement placement)
+    public PageReply BuildReply(PlacementView placement)
     {
         var missing = new BucketSet();
         foreach (var bucket in Unrequested.Members.Concat(

@@ -1,12 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
-using Swim.Core.Consensus;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 

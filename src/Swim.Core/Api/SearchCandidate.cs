@@ -1,7 +1,5 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;

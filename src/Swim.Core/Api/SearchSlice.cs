@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 

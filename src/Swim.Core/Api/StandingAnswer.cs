@@ -1,11 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Api;
 

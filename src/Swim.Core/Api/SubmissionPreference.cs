@@ -1,7 +1,7 @@
-using Swim.Core.Cells;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Ring;
+using Swim.Core.State;
 
 namespace Swim.Core.Api;
 

@@ -1,12 +1,9 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
-using Swim.Core.Planning.Holds;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Writers;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 

@@ -1,11 +1,9 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 
 namespace Swim.Core.Api;
 

@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Unicode;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Api;
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
 
 namespace Swim.Core.Api;
@@ -7,8 +6,7 @@ namespace Swim.Core.Api;
 /// Computes a hash of a workflow's view. A watching client sends back the fingerprint of its last view, so that the node can wait until the
 /// view differs.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ViewFingerprint
+internal static class ViewFingerprint
 {
     /// <summary>
     /// Returns a hash of everything in the view except past attempts. It is equal on nodes that show the same view, and is never zero.

@@ -1,8 +1,6 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.IO.Hashing;
 using MessagePack;
-using Swim.Core.Api.Wire;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
@@ -12,8 +10,7 @@ namespace Swim.Core.Api;
 /// Computes the <see cref="ViewFingerprint.Fingerprint"/> of successive views of one workflow. Those views share the same
 /// <see cref="TaskView"/> instance for each unchanged task, so the hasher caches each task's encoding instead of encoding it again.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ViewHasher
+internal sealed class ViewHasher
 {
     // Larger encodings, which include the task's output, aren't cached, because every watched workflow would retain them.
     private const int CachedBytesMax = 1_024;

@@ -1,15 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Consensus;
 using Swim.Core.Contract;
-using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Activities;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 

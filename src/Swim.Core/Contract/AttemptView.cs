@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -15,8 +14,7 @@ namespace Swim.Core.Contract;
 /// </param>
 /// <param name="EndedUnixMs">The time at which an owner stored the attempt's outcome, by that owner's clock.</param>
 /// <param name="Written">The last part of the stdout and stderr of the attempt's program.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AttemptView(int Generation, int Attempt, NodeId Executor, TaskFailure Failure, long EndedUnixMs, OutputTail Written)
+internal sealed record AttemptView(int Generation, int Attempt, NodeId Executor, TaskFailure Failure, long EndedUnixMs, OutputTail Written)
 {
     /// <summary>
     /// The size limit for all attempts in one view of a workflow, 512 KiB. The newest attempts of each task are included first.

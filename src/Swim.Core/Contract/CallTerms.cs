@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
@@ -13,8 +12,7 @@ namespace Swim.Core.Contract;
 /// no secrets.
 /// </param>
 /// <param name="Namespace">The namespace in which to look up the secrets.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CallTerms(ulong IdempotencyKey, string SecretMark, string Namespace)
+internal sealed record CallTerms(ulong IdempotencyKey, string SecretMark, string Namespace)
 {
     internal static CallTerms Read(ref MessagePackReader reader) => new(reader.ReadUInt64(), reader.ReadText(), reader.ReadText());
 

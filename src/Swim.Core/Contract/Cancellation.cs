@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
 /// <summary>Requests the cancellation of a workflow. The reply is <c>CancelAccepted</c>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CancelCommand(string Namespace, WorkflowId Id) : WorkflowCommand(Namespace, Id)
+internal sealed record CancelCommand(string Namespace, WorkflowId Id) : WorkflowCommand(Namespace, Id)
 {
     internal override bool IsRead => false;
 
@@ -19,8 +17,7 @@ public sealed record CancelCommand(string Namespace, WorkflowId Id) : WorkflowCo
 /// The reply to a <c>CancelCommand</c>, which confirms that the request is stored. <paramref name="State"/> is the workflow's state at that
 /// moment.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CancelAccepted(WorkflowState State) : Reply
+internal sealed record CancelAccepted(WorkflowState State) : Reply
 {
     internal static WireForm<CancelAccepted> Form => new(
         1,

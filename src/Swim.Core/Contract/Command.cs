@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
@@ -8,8 +7,7 @@ namespace Swim.Core.Contract;
 /// The base type of the API requests that the core serves. A command comes from a client, or from another node that forwards it on a
 /// client's behalf. Every command gets exactly one <c>Reply</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record Command
+internal abstract record Command
 {
     /// <summary>
     /// The authenticated caller, for commands whose caller is stored with the workflow. It is null on a node without TLS.
@@ -24,8 +22,7 @@ public abstract record Command
 }
 
 /// <summary>A command that is forwarded to one owner of a bucket (a partition of the stored workflows), and served there.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record BucketCommand : Command
+internal abstract record BucketCommand : Command
 {
     internal abstract int Bucket { get; }
 
@@ -51,8 +48,7 @@ public abstract record BucketCommand : Command
 /// <summary>A command that applies to one workflow.</summary>
 /// <param name="Namespace">The namespace to which the workflow was submitted.</param>
 /// <param name="Id">The workflow's ID, which determines its bucket and therefore its owners.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record WorkflowCommand(string Namespace, WorkflowId Id) : BucketCommand
+internal abstract record WorkflowCommand(string Namespace, WorkflowId Id) : BucketCommand
 {
     internal override int Bucket => Buckets.BucketOf(Id.Place);
 
@@ -62,21 +58,18 @@ public abstract record WorkflowCommand(string Namespace, WorkflowId Id) : Bucket
 /// <summary>
 /// A command that applies to the cluster itself. It is served by an owner of the system bucket, which stores cluster-wide state.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record SystemCommand : BucketCommand
+internal abstract record SystemCommand : BucketCommand
 {
     internal override int Bucket => Buckets.System;
 }
 
 /// <summary>The base type of the responses to a <see cref="Command"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record Reply;
+internal abstract record Reply;
 
 /// <summary>
 /// Tells the host to deliver a reply to the caller whose command was passed to the core with <paramref name="CommandId"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Answer(long CommandId, Reply Reply) : Output
+internal sealed record Answer(long CommandId, Reply Reply) : Output
 {
     /// <summary>
     /// The command, if this node served it during the same turn (batch of inputs), and otherwise null. Such a reply may report state that
@@ -86,8 +79,7 @@ public sealed record Answer(long CommandId, Reply Reply) : Output
 }
 
 /// <summary>How durable a write was when it was acknowledged. Each level includes the levels before it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum AckLevel : byte
+internal enum AckLevel : byte
 {
     /// <summary>No level was reached.</summary>
     None = 0,

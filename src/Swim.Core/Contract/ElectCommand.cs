@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -6,19 +5,16 @@ namespace Swim.Core.Contract;
 /// <summary>
 /// One member's vote for the node that should be the centre, the optional central scheduler that plans workflows for the other nodes.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Ballot(NodeId Voter, NodeId Candidate);
+internal readonly record struct Ballot(NodeId Voter, NodeId Candidate);
 
 /// <summary>The number of votes that a live member has received from live members.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct VoteCount(NodeId Candidate, int Votes);
+internal readonly record struct VoteCount(NodeId Candidate, int Votes);
 
 /// <summary>
 /// Replaces the earlier vote of each listed voter, and then counts all votes for the central scheduler. The result is only a
 /// recommendation, and doesn't change which node is the central scheduler. The reply is <c>VotesCounted</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ElectCommand(IReadOnlyList<Ballot> Ballots) : SystemCommand
+internal sealed record ElectCommand(IReadOnlyList<Ballot> Ballots) : SystemCommand
 {
     internal override bool IsRead => false;
 
@@ -35,8 +31,7 @@ public sealed record ElectCommand(IReadOnlyList<Ballot> Ballots) : SystemCommand
 }
 
 /// <summary>The reply to an <c>ElectCommand</c>. It lists the members that have votes, with the most votes first.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record VotesCounted(IReadOnlyList<VoteCount> Counts) : Reply
+internal sealed record VotesCounted(IReadOnlyList<VoteCount> Counts) : Reply
 {
     internal static WireForm<VotesCounted> Form => new(
         1,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -12,8 +11,7 @@ namespace Swim.Core.Contract;
 /// <param name="Task">
 /// The only task to explain, in any state. If empty, all tasks that are neither finished nor running are explained.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ExplainCommand(string Namespace, WorkflowId Id, string Task) : WorkflowCommand(Namespace, Id)
+internal sealed record ExplainCommand(string Namespace, WorkflowId Id, string Task) : WorkflowCommand(Namespace, Id)
 {
     internal override bool IsRead => true;
 
@@ -30,8 +28,7 @@ public sealed record ExplainCommand(string Namespace, WorkflowId Id, string Task
 /// <param name="Planner">The workflow's planner according to that owner, or <c>NodeId.None</c> if there is none.</param>
 /// <param name="Tasks">The explanations of up to <see cref="TasksMax"/> tasks.</param>
 /// <param name="More">The number of further tasks that were left out.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Explained(
+internal sealed record Explained(
     WorkflowId Id, WorkflowState State, NodeId AnsweredBy, NodeId Planner, IReadOnlyList<TaskExplanation> Tasks, int More) : Reply
 {
     /// <summary>The maximum number of entries in <see cref="Tasks"/>.</summary>
@@ -60,8 +57,7 @@ public sealed record Explained(
 /// <param name="Text">The reason as a message for people. It also says what is unknown, if that matters.</param>
 /// <param name="SinceUnixMs">The time since which the reason has applied, or 0 if unknown.</param>
 /// <param name="UntilUnixMs">The earliest time at which the reason can stop applying, or 0 if unknown.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TaskExplanation(
+internal sealed record TaskExplanation(
     string Task, TaskState State, WaitReason Reason, string Text, long SinceUnixMs = 0, long UntilUnixMs = 0)
 {
     internal static readonly WireForm<TaskExplanation> Form = new WireForm<TaskExplanation>(
@@ -87,8 +83,7 @@ public sealed record TaskExplanation(
 }
 
 /// <summary>The kinds of reasons why a task isn't running.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum WaitReason : byte
+internal enum WaitReason : byte
 {
     /// <summary>The owner that replied knows of nothing that blocks the task.</summary>
     Nothing = 1,

@@ -1,6 +1,5 @@
-using System.ComponentModel;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
 namespace Swim.Core.Contract;
 
@@ -8,8 +7,7 @@ namespace Swim.Core.Contract;
 /// Reads a page of the history of a workflow and its children, starting after the timestamp <c>After</c>. If <c>Task</c> isn't empty, only
 /// the entries of tasks with that name are returned. The reply is <c>HistoryShown</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HistoryCommand(string Namespace, WorkflowId Id, HlcTimestamp After, int Limit, string Task = "")
+internal sealed record HistoryCommand(string Namespace, WorkflowId Id, HlcTimestamp After, int Limit, string Task = "")
     : WorkflowCommand(Namespace, Id)
 {
     /// <summary>The maximum page size.</summary>
@@ -39,8 +37,7 @@ public sealed record HistoryCommand(string Namespace, WorkflowId Id, HlcTimestam
 /// The reply to a <c>HistoryCommand</c>: a page of entries in timestamp order. Entries with the same timestamp are never split across
 /// pages, even if that exceeds the limit.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HistoryShown(IReadOnlyList<HistoryEntry> Entries, bool HasMore) : Reply
+internal sealed record HistoryShown(IReadOnlyList<HistoryEntry> Entries, bool HasMore) : Reply
 {
     /// <summary>True if the owner has applied <see cref="HistoryCommand.WithSignals"/>.</summary>
     internal bool WithSignals { get; init; }
@@ -60,8 +57,7 @@ public sealed record HistoryShown(IReadOnlyList<HistoryEntry> Entries, bool HasM
 }
 
 /// <summary>One event in the history of a workflow, with a description for people.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HistoryEntry(HlcTimestamp Timestamp, HistoryKind Kind, string Text)
+internal sealed record HistoryEntry(HlcTimestamp Timestamp, HistoryKind Kind, string Text)
 {
     internal static readonly WireForm<HistoryEntry> Form = new WireForm<HistoryEntry>(
         8,
@@ -118,8 +114,7 @@ public sealed record HistoryEntry(HlcTimestamp Timestamp, HistoryKind Kind, stri
 }
 
 /// <summary>The kind of event that a <see cref="HistoryEntry"/> describes.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum HistoryKind : byte
+internal enum HistoryKind : byte
 {
     /// <summary>The workflow was stored.</summary>
     Submitted = 1,

@@ -1,6 +1,5 @@
-using System.ComponentModel;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
 namespace Swim.Core.Contract;
 
@@ -10,8 +9,7 @@ namespace Swim.Core.Contract;
 /// </summary>
 /// <param name="Created">The timestamp of the submission.</param>
 /// <param name="Id">The workflow's ID.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ListPlace(HlcTimestamp Created, WorkflowId Id) : IComparable<ListPlace>
+internal readonly record struct ListPlace(HlcTimestamp Created, WorkflowId Id) : IComparable<ListPlace>
 {
     /// <summary>The position before every workflow.</summary>
     public static readonly ListPlace Start = new(new HlcTimestamp(ulong.MaxValue), default);
@@ -52,8 +50,7 @@ public readonly record struct ListPlace(HlcTimestamp Created, WorkflowId Id) : I
 /// <param name="NamePrefix">Includes only workflows whose name starts with this string.</param>
 /// <param name="IdPrefix">Includes only workflows whose ID, as text, starts with this string.</param>
 /// <param name="Buckets">The buckets to search.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ListCommand(
+internal sealed record ListCommand(
     string Namespace, ListPlace After, int Limit, ushort States, string NamePrefix, string IdPrefix, BucketSet Buckets)
     : PageCommand(Namespace, After, Limit, Buckets)
 {
@@ -113,8 +110,7 @@ public sealed record ListCommand(
 /// <param name="Workflows">The workflows, in the order of <see cref="ListPlace"/>.</param>
 /// <param name="HasMore">True if more workflows follow this page.</param>
 /// <param name="Missing">The buckets that the page doesn't cover, because no node that has their data replied.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Listed(IReadOnlyList<WorkflowSummary> Workflows, bool HasMore, BucketSet Missing) : PageReply(HasMore, Missing)
+internal sealed record Listed(IReadOnlyList<WorkflowSummary> Workflows, bool HasMore, BucketSet Missing) : PageReply(HasMore, Missing)
 {
     internal override IReadOnlyList<ListEntry> Entries => Workflows;
 }
@@ -129,8 +125,7 @@ public sealed record Listed(IReadOnlyList<WorkflowSummary> Workflows, bool HasMo
 /// <param name="TasksDone">The number of tasks that have finished.</param>
 /// <param name="TasksFailed">The number of tasks that have failed.</param>
 /// <param name="FinishedUnixMs">The time at which the workflow finished, or 0 if it hasn't.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkflowSummary(
+internal sealed record WorkflowSummary(
     ListPlace Place, string Name, WorkflowState State, int Tasks, int TasksDone, int TasksFailed, long FinishedUnixMs) : ListEntry(Place)
 {
     /// <summary>

@@ -1,8 +1,7 @@
-using System.ComponentModel;
 using System.Text;
 using MessagePack;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
@@ -10,8 +9,7 @@ namespace Swim.Core.Contract;
 /// <param name="UnixMs">The time at which the message reached the executor, by that node's clock.</param>
 /// <param name="Level">The log level or stream, such as <c>info</c> or <c>stderr</c>, in at most <see cref="LevelBytesMax"/> bytes.</param>
 /// <param name="Text">The message, in at most <see cref="TextBytesMax"/> bytes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogEntry(long UnixMs, string Level, string Text)
+internal sealed record LogEntry(long UnixMs, string Level, string Text)
 {
     /// <summary>The size limit for <c>Text</c>, in bytes.</summary>
     public const int TextBytesMax = 8 * 1024;
@@ -45,8 +43,7 @@ public sealed record LogEntry(long UnixMs, string Level, string Text)
 /// <param name="Task">The task's name.</param>
 /// <param name="Attempt">The attempt number within the task's generation, starting at 1, or 0 for the latest attempt.</param>
 /// <param name="From">The zero-based number of the first entry to return.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogsCommand(string Namespace, WorkflowId Id, string Task, int Attempt, long From) : WorkflowCommand(Namespace, Id)
+internal sealed record LogsCommand(string Namespace, WorkflowId Id, string Task, int Attempt, long From) : WorkflowCommand(Namespace, Id)
 {
     internal override bool IsRead => true;
 
@@ -68,5 +65,4 @@ public sealed record LogsCommand(string Namespace, WorkflowId Id, string Task, i
 /// <param name="Attempt">The attempt number, or 0 if no attempt has started.</param>
 /// <param name="Entries">The log entries, in order.</param>
 /// <param name="Next">The number of the entry that follows these entries, or 0 if no entry was ever stored.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogsShown(TaskView Task, int Attempt, IReadOnlyList<LogEntry> Entries, long Next) : Reply;
+internal sealed record LogsShown(TaskView Task, int Attempt, IReadOnlyList<LogEntry> Entries, long Next) : Reply;

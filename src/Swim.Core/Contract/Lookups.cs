@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
 /// <summary>Looks up the workflow that has an idempotency key. The reply is <see cref="Found"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FindCommand(string Namespace, string Key) : BucketCommand
+internal sealed record FindCommand(string Namespace, string Key) : BucketCommand
 {
     internal override bool IsRead => true;
 
@@ -22,8 +20,7 @@ public sealed record FindCommand(string Namespace, string Key) : BucketCommand
 }
 
 /// <summary>The reply to a <c>FindCommand</c>: the ID of the workflow that has the key.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Found(WorkflowId Id) : Reply
+internal sealed record Found(WorkflowId Id) : Reply
 {
     internal static WireForm<Found> Form =>
         new(2, static (ref to, found) => to.WriteIdFields(found.Id), static (ref from) => new(from.ReadIdFields()));
@@ -36,8 +33,7 @@ public sealed record Found(WorkflowId Id) : Reply
 /// <param name="Id">The workflow's ID.</param>
 /// <param name="Task">The task's name, or an empty string to read the workflow's input.</param>
 /// <param name="Attempt">The attempt number within the task's generation, starting at 1, or 0 for the latest attempt.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record InputCommand(string Namespace, WorkflowId Id, string Task, int Attempt) : WorkflowCommand(Namespace, Id)
+internal sealed record InputCommand(string Namespace, WorkflowId Id, string Task, int Attempt) : WorkflowCommand(Namespace, Id)
 {
     internal override bool IsRead => true;
 
@@ -66,8 +62,7 @@ public sealed record InputCommand(string Namespace, WorkflowId Id, string Task, 
 /// <param name="Definition">The workflow's definition.</param>
 /// <param name="Arguments">The attempt's arguments, in which each secret appears only by name.</param>
 /// <param name="Attempt">The attempt number, or 0 if no attempt has started.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record InputShown(ReadOnlyMemory<byte> Input, ReadOnlyMemory<byte> Definition, ReadOnlyMemory<byte> Arguments, int Attempt)
+internal sealed record InputShown(ReadOnlyMemory<byte> Input, ReadOnlyMemory<byte> Definition, ReadOnlyMemory<byte> Arguments, int Attempt)
     : Reply
 {
     /// <summary>The headers of the top-level workflow, as in <see cref="SubmissionOptions.Headers"/>.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
@@ -9,8 +8,7 @@ namespace Swim.Core.Contract;
 /// </summary>
 /// <param name="Node">The member to remove. The node that serves the command must consider it dead, or know that it has left.</param>
 /// <param name="Force">True to remove the member even if a majority of the members is unreachable.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RemoveMemberCommand(NodeId Node, bool Force) : SystemCommand
+internal sealed record RemoveMemberCommand(NodeId Node, bool Force) : SystemCommand
 {
     internal override bool IsRead => false;
 
@@ -29,8 +27,7 @@ public sealed record RemoveMemberCommand(NodeId Node, bool Force) : SystemComman
 /// <c>LevelRaiser</c>, and never on behalf of a feature. The reply is <c>LevelAccepted</c>.
 /// </summary>
 /// <param name="Level">The new level, which is at least 1.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaiseLevelCommand(int Level) : SystemCommand
+internal sealed record RaiseLevelCommand(int Level) : SystemCommand
 {
     internal override bool IsRead => false;
 
@@ -48,8 +45,7 @@ public sealed record RaiseLevelCommand(int Level) : SystemCommand
 /// <param name="Acked">How durable the removal is.</param>
 /// <param name="Reachable">The number of members that were reachable.</param>
 /// <param name="Members">The number of members on the ring, including the removed one.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MemberRemoved(NodeId Node, ulong Epoch, bool Existing, AckLevel Acked, int Reachable, int Members) : Reply
+internal sealed record MemberRemoved(NodeId Node, ulong Epoch, bool Existing, AckLevel Acked, int Reachable, int Members) : Reply
 {
     internal static WireForm<MemberRemoved> Form => new(
         6,
@@ -69,8 +65,7 @@ public sealed record MemberRemoved(NodeId Node, ulong Epoch, bool Existing, AckL
 /// <summary>The reply to a <c>RaiseLevelCommand</c>, which confirms that the cluster uses the level.</summary>
 /// <param name="Level">The requested level.</param>
 /// <param name="Acked">How durable the change is.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LevelAccepted(int Level, AckLevel Acked) : Reply
+internal sealed record LevelAccepted(int Level, AckLevel Acked) : Reply
 {
     internal static WireForm<LevelAccepted> Form => new(
         2,

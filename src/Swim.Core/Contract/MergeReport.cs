@@ -1,7 +1,5 @@
-using System.ComponentModel;
-using Swim.Core.Clocks;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
 namespace Swim.Core.Contract;
 
@@ -20,8 +18,7 @@ namespace Swim.Core.Contract;
 /// </param>
 /// <param name="TaskCount">The total number of affected tasks, even if <see cref="Tasks"/> is truncated.</param>
 /// <param name="ConsumerCount">The total number of affected attempts, even if <see cref="Consumers"/> is truncated.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MergeReport(
+internal sealed record MergeReport(
     IReadOnlyList<TaskMerge> Tasks, IReadOnlyList<FedConsumer> Consumers, WorkflowId? SupersededBy, long LatestUnixMs, int TaskCount,
     int ConsumerCount)
 {
@@ -56,8 +53,7 @@ public sealed record MergeReport(
 /// <param name="Why">The reason why the first entry of <c>Runs</c> wins over the second.</param>
 /// <param name="IsSameResult">True if all successful runs returned the same result.</param>
 /// <param name="Runs">At least two runs, in order of precedence. The first is the winner.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TaskMerge(string Task, int Generation, WinReason Why, bool IsSameResult, IReadOnlyList<TaskRun> Runs);
+internal sealed record TaskMerge(string Task, int Generation, WinReason Why, bool IsSameResult, IReadOnlyList<TaskRun> Runs);
 
 /// <summary>Describes one of the competing runs of a task.</summary>
 /// <param name="Attempt">The attempt number within the generation, starting at 1.</param>
@@ -67,8 +63,7 @@ public sealed record TaskMerge(string Task, int Generation, WinReason Why, bool 
 /// <param name="IsSuccess">True if the attempt succeeded.</param>
 /// <param name="ResultHash">A hash of the result, or 0 if the attempt failed.</param>
 /// <param name="ErrorCode">The error code, or an empty string if the attempt succeeded.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TaskRun(
+internal sealed record TaskRun(
     int Attempt, NodeId Executor, NodeId CommittedBy, HlcTimestamp Timestamp, bool IsSuccess, ulong ResultHash, string ErrorCode)
 {
     /// <summary>The task's preferred (home) node, if another node ran it instead. It is <c>NodeId.None</c> otherwise.</summary>
@@ -78,8 +73,7 @@ public sealed record TaskRun(
 /// <summary>
 /// The reason why one run of a task wins over another. The criteria are compared in this order, and the first difference decides.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum WinReason : byte
+internal enum WinReason : byte
 {
     /// <summary>The winner succeeded and the other run didn't, or the other is a skip or belongs to an earlier generation.</summary>
     Rank = 1,
@@ -101,13 +95,11 @@ public enum WinReason : byte
 /// <param name="Executor">The node that ran the attempt.</param>
 /// <param name="Inputs">The names of the tasks whose results changed.</param>
 /// <param name="Answer">What happened to the attempt as a consequence.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FedConsumer(
+internal sealed record FedConsumer(
     string Task, int Generation, int Attempt, NodeId Executor, IReadOnlyList<string> Inputs, FlipAnswer Answer);
 
 /// <summary>What happens to an attempt after a merge has replaced a result that it received.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum FlipAnswer : byte
+internal enum FlipAnswer : byte
 {
     /// <summary>
     /// The attempt's outcome is kept and flagged, because of <c>on_winner_change: accept</c> or because the workflow was being cancelled.

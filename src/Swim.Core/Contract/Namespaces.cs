@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
@@ -10,8 +9,7 @@ namespace Swim.Core.Contract;
 /// <param name="Queued">The maximum number of tasks that haven't started.</param>
 /// <param name="Rate">The maximum number of submissions in each period.</param>
 /// <param name="PeriodMs">The length of the period for <c>Rate</c>, in milliseconds.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NamespaceLimits(string Name, long Workflows = 0, long Queued = 0, long Rate = 0, long PeriodMs = 0)
+internal sealed record NamespaceLimits(string Name, long Workflows = 0, long Queued = 0, long Rate = 0, long PeriodMs = 0)
 {
     /// <summary>The maximum number of namespaces with limits. Every member stores all of them.</summary>
     public const int CountMax = 1_000;
@@ -42,8 +40,7 @@ public sealed record NamespaceLimits(string Name, long Workflows = 0, long Queue
 /// Lists the namespaces that have limits. If <paramref name="Set"/> isn't null, the command first stores those limits. The reply is
 /// <c>NamespacesShown</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NamespacesCommand(NamespaceLimits? Set) : SystemCommand
+internal sealed record NamespacesCommand(NamespaceLimits? Set) : SystemCommand
 {
     internal override bool IsRead => Set is null;
 
@@ -54,8 +51,7 @@ public sealed record NamespacesCommand(NamespaceLimits? Set) : SystemCommand
 }
 
 /// <summary>The reply to a <c>NamespacesCommand</c>: the limits of all namespaces, sorted by name.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NamespacesShown(IReadOnlyList<NamespaceLimits> All) : Reply
+internal sealed record NamespacesShown(IReadOnlyList<NamespaceLimits> All) : Reply
 {
     internal static WireForm<NamespacesShown> Form => new(
         1,
@@ -67,8 +63,7 @@ public sealed record NamespacesShown(IReadOnlyList<NamespaceLimits> All) : Reply
 /// Counts a new workflow with the given number of tasks against the limits of its namespace. The workflow's owner sends this command before
 /// it stores the workflow. With a zero ID, the command only reads the current usage.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AdmitCommand(string Namespace, WorkflowId Id = default, int Tasks = 0) : BucketCommand
+internal sealed record AdmitCommand(string Namespace, WorkflowId Id = default, int Tasks = 0) : BucketCommand
 {
     internal override bool IsRead => Id == default;
 
@@ -82,8 +77,7 @@ public sealed record AdmitCommand(string Namespace, WorkflowId Id = default, int
 }
 
 /// <summary>The current usage of a namespace: its unfinished workflows, and its tasks that haven't started.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NamespaceUse(long Workflows, long Queued) : Reply
+internal sealed record NamespaceUse(long Workflows, long Queued) : Reply
 {
     internal static WireForm<NamespaceUse> Form => new(1, static (ref to, use) => use.Write(ref to), Read);
 
@@ -103,8 +97,7 @@ public sealed record NamespaceUse(long Workflows, long Queued) : Reply
 /// Those nodes also count each admitted workflow until a report includes it. <c>Counted</c> lists the workflows that are new in this report
 /// or have already finished, so that they aren't counted twice.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record UsageReport(string Namespace, NamespaceUse Use, IReadOnlyList<WorkflowId> Counted) : PeerMessage
+internal sealed record UsageReport(string Namespace, NamespaceUse Use, IReadOnlyList<WorkflowId> Counted) : PeerMessage
 {
     internal static WireForm<UsageReport> Form => new(
         3,

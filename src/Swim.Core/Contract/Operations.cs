@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -7,8 +6,7 @@ namespace Swim.Core.Contract;
 /// The base type of the manual operations on a workflow, such as retry, pause and delete. The reply is <see cref="Operated"/>, and is sent
 /// when the change is as durable as the workflow's submission requested.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record OperateCommand(string Namespace, WorkflowId Id) : WorkflowCommand(Namespace, Id)
+internal abstract record OperateCommand(string Namespace, WorkflowId Id) : WorkflowCommand(Namespace, Id)
 {
     /// <summary>The size limit for <see cref="Reason"/>, in bytes.</summary>
     public const int ReasonBytesMax = 1_024;
@@ -23,8 +21,7 @@ public abstract record OperateCommand(string Namespace, WorkflowId Id) : Workflo
 }
 
 /// <summary>Runs the task in <paramref name="Task"/> again. If it is empty, all failed and cancelled tasks run again.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RetryCommand(string Namespace, WorkflowId Id, string Task = "") : OperateCommand(Namespace, Id)
+internal sealed record RetryCommand(string Namespace, WorkflowId Id, string Task = "") : OperateCommand(Namespace, Id)
 {
     /// <summary>True to also run all tasks that depend on the task again.</summary>
     public bool WithDependents { get; init; }
@@ -40,37 +37,31 @@ public sealed record RetryCommand(string Namespace, WorkflowId Id, string Task =
 }
 
 /// <summary>Pauses or resumes a workflow. While it is paused, no further task starts in the workflow or its children.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PauseCommand(string Namespace, WorkflowId Id, bool IsPaused) : OperateCommand(Namespace, Id);
+internal sealed record PauseCommand(string Namespace, WorkflowId Id, bool IsPaused) : OperateCommand(Namespace, Id);
 
 /// <summary>Deletes a finished workflow and its children.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DeleteCommand(string Namespace, WorkflowId Id) : OperateCommand(Namespace, Id);
+internal sealed record DeleteCommand(string Namespace, WorkflowId Id) : OperateCommand(Namespace, Id);
 
 /// <summary>
 /// Compensates all effects of a workflow, even if it has succeeded. If <paramref name="Task"/> names a loop element, only the effects of
 /// that element are compensated.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RollbackCommand(string Namespace, WorkflowId Id, string Task = "") : OperateCommand(Namespace, Id);
+internal sealed record RollbackCommand(string Namespace, WorkflowId Id, string Task = "") : OperateCommand(Namespace, Id);
 
 /// <summary>
 /// Records that an operator has resolved effects manually, so that they need no compensation. <c>Task</c> is either the name of a task, or
 /// the idempotency key of one effect.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WaiveCommand(string Namespace, WorkflowId Id, string Task) : OperateCommand(Namespace, Id);
+internal sealed record WaiveCommand(string Namespace, WorkflowId Id, string Task) : OperateCommand(Namespace, Id);
 
 /// <summary>Cancels a workflow without starting a rollback.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record KeepEffectsCommand(string Namespace, WorkflowId Id) : OperateCommand(Namespace, Id);
+internal sealed record KeepEffectsCommand(string Namespace, WorkflowId Id) : OperateCommand(Namespace, Id);
 
 /// <summary>
 /// The reply to a successful manual operation. <c>Acked</c> says how durable the change is. For a retry, rollback or waiver, <c>Tasks</c>
 /// has the paths of the first <see cref="NamedMax"/> affected tasks, and <c>Count</c> is their total number.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Operated(AckLevel Acked, IReadOnlyList<string> Tasks, int Count) : Reply
+internal sealed record Operated(AckLevel Acked, IReadOnlyList<string> Tasks, int Count) : Reply
 {
     /// <summary>The maximum number of entries in <see cref="Tasks"/>.</summary>
     public const int NamedMax = 1_000;

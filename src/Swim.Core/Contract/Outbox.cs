@@ -1,21 +1,17 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Contract;
 
 /// <summary>
 /// The base type of the actions that a core asks its host to perform, such as sending a message or setting a timer. Each area of the core
 /// declares its own outputs, and the host dispatches on the type.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record Output;
+internal abstract record Output;
 
 /// <summary>
 /// Collects the actions that a core (a state machine without I/O) requests during one call. A core never calls its host. Instead, the host
 /// passes an empty outbox with every input, performs the actions in order after the call, and clears the outbox. An outbox belongs to one
 /// loop, and isn't thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Outbox
+internal sealed class Outbox
 {
     private readonly List<Output> _items = [];
 

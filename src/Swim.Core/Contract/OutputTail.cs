@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
@@ -11,8 +10,7 @@ namespace Swim.Core.Contract;
 /// </summary>
 /// <param name="StandardOutput">The end of stdout, at most <see cref="BytesMax"/> bytes.</param>
 /// <param name="StandardError">The end of stderr, at most <see cref="BytesMax"/> bytes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OutputTail(ReadOnlyMemory<byte> StandardOutput, ReadOnlyMemory<byte> StandardError)
+internal sealed record OutputTail(ReadOnlyMemory<byte> StandardOutput, ReadOnlyMemory<byte> StandardError)
 {
     /// <summary>The size limit for each stream, 16 KiB.</summary>
     public const int BytesMax = 16 * 1024;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -7,8 +6,7 @@ namespace Swim.Core.Contract;
 /// Reads statistics about the workflows of a namespace, for the dashboard's overview. They are gathered from the owners like a list, in
 /// which each owner's counts form one entry.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OverviewCommand(string Namespace, BucketSet Buckets)
+internal sealed record OverviewCommand(string Namespace, BucketSet Buckets)
     : PageCommand(Namespace, ListPlace.Start, ListCommand.LimitMax, Buckets)
 {
     internal override (string Namespace, WorkflowId Id) Subject => (Namespace, default);
@@ -20,8 +18,7 @@ public sealed record OverviewCommand(string Namespace, BucketSet Buckets)
 /// <summary>
 /// The reply to an <c>OverviewCommand</c>, with one part for each owner that responded. No bucket is counted in two parts.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Overview(IReadOnlyList<OverviewPart> Parts, bool HasMore, BucketSet Missing) : PageReply(HasMore, Missing)
+internal sealed record Overview(IReadOnlyList<OverviewPart> Parts, bool HasMore, BucketSet Missing) : PageReply(HasMore, Missing)
 {
     internal override IReadOnlyList<ListEntry> Entries => Parts;
 }
@@ -38,8 +35,7 @@ public sealed record Overview(IReadOnlyList<OverviewPart> Parts, bool HasMore, B
 /// <param name="Failures">The largest groups of failures.</param>
 /// <param name="Tools">The tools with the most waiting tasks. Tools that no worker serves come first.</param>
 /// <param name="Namespaces">The other namespaces that have workflows.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OverviewPart(
+internal sealed record OverviewPart(
     int FirstBucket, long LastSlot, IReadOnlyList<SlotTally> Slots, IReadOnlyList<int> Concerned, IReadOnlyList<FailureTally> Failures,
     IReadOnlyList<ToolTally> Tools, IReadOnlyList<string> Namespaces) : ListEntry(new ListPlace(default, new((ulong)FirstBucket, 0)))
 {
@@ -60,8 +56,7 @@ public sealed record OverviewPart(
 }
 
 /// <summary>Counts the workflows that succeeded or failed during a time interval, and those that were unfinished at its end.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct SlotTally(int Succeeded, int Failed, int Open)
+internal readonly record struct SlotTally(int Succeeded, int Failed, int Open)
 {
     /// <summary>The number of unfinished workflows that were scheduled for later.</summary>
     internal int Scheduled { get; init; }
@@ -70,11 +65,9 @@ public readonly record struct SlotTally(int Succeeded, int Failed, int Open)
 /// <summary>
 /// Counts the workflows whose first failure has the same tool and error code, and describes the failure of the one that finished last.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FailureTally(int Count, RunFailure Latest, long LatestUnixMs);
+internal sealed record FailureTally(int Count, RunFailure Latest, long LatestUnixMs);
 
 /// <summary>
 /// Counts a tool's tasks that are ready or waiting for their next attempt, and how many of them no node or worker can run.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ToolTally(string Tool, int Waiting, int Unserved);
+internal sealed record ToolTally(string Tool, int Waiting, int Unserved);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -11,8 +10,7 @@ namespace Swim.Core.Contract;
 /// <param name="After">The position at which the previous page ended.</param>
 /// <param name="Limit">The maximum number of entries.</param>
 /// <param name="Buckets">The buckets to search.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record PageCommand(string Namespace, ListPlace After, int Limit, BucketSet Buckets) : Command
+internal abstract record PageCommand(string Namespace, ListPlace After, int Limit, BucketSet Buckets) : Command
 {
     internal override bool IsRead => true;
 
@@ -34,8 +32,7 @@ public abstract record PageCommand(string Namespace, ListPlace After, int Limit,
 /// <summary>The base type of the replies to a <c>PageCommand</c>.</summary>
 /// <param name="HasMore">True if more entries follow this page.</param>
 /// <param name="Missing">The buckets that the page doesn't cover, because no node that has their data replied.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record PageReply(bool HasMore, BucketSet Missing) : Reply
+internal abstract record PageReply(bool HasMore, BucketSet Missing) : Reply
 {
     /// <summary>The position after which the next page starts, or null if there is no next page.</summary>
     public ListPlace? Next => SearchedTo ?? (HasMore && Entries is [.., var last] ? last.Place : null);
@@ -47,5 +44,4 @@ public abstract record PageReply(bool HasMore, BucketSet Missing) : Reply
 }
 
 /// <summary>The base type of the items in a list, such as workflows and schedules. <c>Place</c> is the item's sort position.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record ListEntry(ListPlace Place);
+internal abstract record ListEntry(ListPlace Place);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -7,8 +6,7 @@ namespace Swim.Core.Contract;
 /// The base type of the messages between nodes, other than membership packets. The receiver passes a message either to its state core,
 /// which stores and plans workflows, or to its scheduler core, which runs attempts.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record PeerMessage
+internal abstract record PeerMessage
 {
     /// <summary>The stream that carries the message. Messages in one lane stay in order, and one lane never waits for another.</summary>
     public virtual PeerLane Lane => PeerLane.State;
@@ -25,8 +23,7 @@ public abstract record PeerMessage
 }
 
 /// <summary>Identifies one of the independent streams between two nodes.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum PeerLane : byte
+internal enum PeerLane : byte
 {
     /// <summary>Carries replicated state, repair messages and forwarded commands.</summary>
     State = 0,
@@ -39,15 +36,13 @@ public enum PeerLane : byte
 /// Tells the host to send <paramref name="Message"/> to the node <paramref name="To"/>, which may be the local node. The message may be
 /// lost, and the host never reports whether it arrived.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SendToPeer(NodeId To, PeerMessage Message) : Output;
+internal sealed record SendToPeer(NodeId To, PeerMessage Message) : Output;
 
 /// <summary>
 /// Tells the host to append <paramref name="Record"/>, which affects <paramref name="Buckets"/>, to the write-ahead log. The core numbers
 /// the records from 1, and the host reports through <c>OnPersisted</c> which of them are on disk.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Persist(ReadOnlyMemory<byte> Record, TouchedBuckets Buckets) : Output
+internal sealed record Persist(ReadOnlyMemory<byte> Record, TouchedBuckets Buckets) : Output
 {
     /// <summary>True if the host should write a checkpoint after this record, even if the log is still short.</summary>
     public bool WantsCheckpoint { get; init; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -9,8 +8,7 @@ namespace Swim.Core.Contract;
 /// peers. This notice is unrelated to the rollback of a workflow.
 /// </summary>
 /// <param name="Teller">The peer that had seen the writes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RollbackDetected(NodeId Teller) : Notice;
+internal sealed record RollbackDetected(NodeId Teller) : Notice;
 
 /// <summary>Reports that this node, as the workflow's planner, assigned an attempt to an executor.</summary>
 /// <param name="Workflow">The task's workflow.</param>
@@ -22,8 +20,7 @@ public sealed record RollbackDetected(NodeId Teller) : Notice;
 /// timestamps, so it has millisecond precision and depends on the clocks of the nodes that wrote them. It is zero if the attempt replaces a
 /// lost one.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TaskClaimed(WorkflowId Workflow, string Task, int Attempt, NodeId Executor, TimeSpan Waited) : Notice;
+internal sealed record TaskClaimed(WorkflowId Workflow, string Task, int Attempt, NodeId Executor, TimeSpan Waited) : Notice;
 
 /// <summary>
 /// Reports that this node stored a new state for a task. An assignment is reported with <see cref="TaskClaimed"/> instead.
@@ -34,8 +31,7 @@ public sealed record TaskClaimed(WorkflowId Workflow, string Task, int Attempt, 
 /// <param name="State">The task's new state.</param>
 /// <param name="Executor">The node that ran the attempt, or <c>NodeId.None</c>.</param>
 /// <param name="ErrorCode">The error code that explains the state, or an empty string.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TaskMoved(WorkflowId Workflow, string Task, int Attempt, TaskState State, NodeId Executor, string ErrorCode) : Notice;
+internal sealed record TaskMoved(WorkflowId Workflow, string Task, int Attempt, TaskState State, NodeId Executor, string ErrorCode) : Notice;
 
 /// <summary>
 /// Reports that an attempt ended without an outcome, because its executor failed or stopped it. The task runs again elsewhere, if its
@@ -45,28 +41,24 @@ public sealed record TaskMoved(WorkflowId Workflow, string Task, int Attempt, Ta
 /// <param name="Task">The task's name within the workflow.</param>
 /// <param name="Attempt">The attempt number.</param>
 /// <param name="Executor">The node that was running the attempt.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AttemptLost(WorkflowId Workflow, string Task, int Attempt, NodeId Executor) : Notice
+internal sealed record AttemptLost(WorkflowId Workflow, string Task, int Attempt, NodeId Executor) : Notice
 {
     /// <summary>True if a graceful shutdown interrupted the attempt, which doesn't count as a loss.</summary>
     internal bool WasStopped { get; init; }
 }
 
 /// <summary>Reports that an attempt gave up its slot to a task with a higher priority. Its task is queued again.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AttemptPreempted(WorkflowId Workflow, string Task, int Attempt, NodeId Executor) : Notice;
+internal sealed record AttemptPreempted(WorkflowId Workflow, string Task, int Attempt, NodeId Executor) : Notice;
 
 /// <summary>Reports that an attempt was assigned to a node other than its task's preferred (home) node.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TaskStolen(WorkflowId Workflow, string Task, int Attempt, NodeId Executor, NodeId Home) : Notice;
+internal sealed record TaskStolen(WorkflowId Workflow, string Task, int Attempt, NodeId Executor, NodeId Home) : Notice;
 
 /// <summary>
 /// Reports that a workflow is cancelled because, after a partition healed, another workflow had the same idempotency key.
 /// </summary>
 /// <param name="Workflow">The cancelled workflow.</param>
 /// <param name="Holder">The workflow that keeps the key.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record KeyYielded(WorkflowId Workflow, WorkflowId Holder) : Notice;
+internal sealed record KeyYielded(WorkflowId Workflow, WorkflowId Holder) : Notice;
 
 /// <summary>Reports that a workflow was given its key without a quorum, so another workflow may have the same key.</summary>
 internal sealed record KeyUnconfirmed(WorkflowId Workflow) : Notice;
@@ -88,8 +80,7 @@ internal sealed record DecidedAlone(WorkflowId Workflow) : Notice;
 /// <param name="To">The winning outcome.</param>
 /// <param name="Attempt">The number of the winning attempt.</param>
 /// <param name="ToExecutor">The node that ran the winning attempt.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WinnerFlipped(
+internal sealed record WinnerFlipped(
     WorkflowId Workflow, string Task, TaskState From, NodeId FromExecutor, TaskState To, int Attempt, NodeId ToExecutor) : Notice;
 
 /// <summary>
@@ -97,8 +88,7 @@ public sealed record WinnerFlipped(
 /// </summary>
 /// <param name="Workflow">The workflow's ID.</param>
 /// <param name="State">The final state.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkflowEnded(WorkflowId Workflow, WorkflowState State) : Notice
+internal sealed record WorkflowEnded(WorkflowId Workflow, WorkflowState State) : Notice
 {
     /// <summary>The length of the workflow's longest chain of dependent stages or tasks.</summary>
     public int Stages { get; init; }
@@ -110,8 +100,7 @@ public sealed record WorkflowEnded(WorkflowId Workflow, WorkflowState State) : N
 /// <summary>Reports that a workflow was deleted because its retention period expired. Its planner reports this.</summary>
 /// <param name="Workflow">The workflow's ID.</param>
 /// <param name="State">The workflow's final state.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkflowCollected(WorkflowId Workflow, WorkflowState State) : Notice;
+internal sealed record WorkflowCollected(WorkflowId Workflow, WorkflowState State) : Notice;
 
 /// <summary>
 /// Reports that this node rejected a workflow from a peer. The workflow is unknown here, and was submitted before the bucket's low-water
@@ -119,15 +108,13 @@ public sealed record WorkflowCollected(WorkflowId Workflow, WorkflowState State)
 /// </summary>
 /// <param name="Workflow">The workflow's ID.</param>
 /// <param name="From">The peer that still stores the workflow.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkflowRefused(WorkflowId Workflow, NodeId From) : Notice;
+internal sealed record WorkflowRefused(WorkflowId Workflow, NodeId From) : Notice;
 
 /// <summary>
 /// Reports that this node has quarantined a workflow, and hides it from clients, because every other home owner rejects it.
 /// </summary>
 /// <param name="Workflow">The workflow's ID.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkflowSetAside(WorkflowId Workflow) : Notice;
+internal sealed record WorkflowSetAside(WorkflowId Workflow) : Notice;
 
 /// <summary>Reports that clusters that each had stored workflows have become one cluster, and are merging all their data.</summary>
 internal sealed record ClustersJoined : Notice;
@@ -137,20 +124,16 @@ internal sealed record ClustersJoined : Notice;
 /// period. The notice is repeated only if the node catches up and then falls behind again.
 /// </summary>
 /// <param name="Lag">The age of the horizon, which is the time up to which this node has received all members' writes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FloorLagging(TimeSpan Lag) : Notice;
+internal sealed record FloorLagging(TimeSpan Lag) : Notice;
 
 /// <summary>Reports that one of this planner's circuit breakers has changed its state.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BreakerMoved(string Namespace, string Category, BreakerState State) : Notice;
+internal sealed record BreakerMoved(string Namespace, string Category, BreakerState State) : Notice;
 
 /// <summary>Reports that the circuit breaker for one pool of a worker that is connected to this node has changed its state.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkerBreakerMoved(string Worker, string Pool, BreakerState State) : Notice;
+internal sealed record WorkerBreakerMoved(string Worker, string Pool, BreakerState State) : Notice;
 
 /// <summary>The state of a circuit breaker, which determines whether attempts may start.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum BreakerState
+internal enum BreakerState
 {
     /// <summary>All attempts may start.</summary>
     Closed,
@@ -163,8 +146,7 @@ public enum BreakerState
 }
 
 /// <summary>Reports that an attempt has failed, whether or not it will be retried.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AttemptFailed(string Tool, string Code) : Notice;
+internal sealed record AttemptFailed(string Tool, string Code) : Notice;
 
 /// <summary>
 /// Reports that an attempt or a top-level workflow has finished, so that the host can record a span for distributed tracing.
@@ -179,8 +161,7 @@ public sealed record AttemptFailed(string Tool, string Code) : Notice;
 /// </param>
 /// <param name="EndedUnixMs">The finish time, by the executor's clock for an attempt, and by the planner's clock for a workflow.</param>
 /// <param name="Failure">The failure, or <c>TaskFailure.None</c> after a success.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SpanEnded(string Trace, WorkflowId Workflow, string Name, long StartedUnixMs, long EndedUnixMs, TaskFailure Failure)
+internal sealed record SpanEnded(string Trace, WorkflowId Workflow, string Name, long StartedUnixMs, long EndedUnixMs, TaskFailure Failure)
     : Notice
 {
     /// <summary>The path of the attempt's task. It is empty for a workflow.</summary>
@@ -194,19 +175,16 @@ public sealed record SpanEnded(string Trace, WorkflowId Workflow, string Name, l
 }
 
 /// <summary>Reports that a stage of a workflow has finished, and how long it took.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StageEnded(string Stage, TimeSpan Took) : Notice;
+internal sealed record StageEnded(string Stage, TimeSpan Took) : Notice;
 
 /// <summary>
 /// Reports that the first compensation of a saga was assigned. <c>Element</c> is the path of the loop element that rolls back, or empty for
 /// the whole workflow.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RollbackBegun(WorkflowId Workflow, string Element) : Notice;
+internal sealed record RollbackBegun(WorkflowId Workflow, string Element) : Notice;
 
 /// <summary>Reports that the compensation of a task has finished. <c>Code</c> is the error code, or empty after a success.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record UndoEnded(WorkflowId Workflow, string Task, string Code) : Notice;
+internal sealed record UndoEnded(WorkflowId Workflow, string Task, string Code) : Notice;
 
 /// <summary>
 /// Reports that ready tasks need a tool that no worker has served for five minutes. Their planner reports this, and repeats it every hour.
@@ -214,5 +192,4 @@ public sealed record UndoEnded(WorkflowId Workflow, string Task, string Code) : 
 /// <param name="Tool">The tool that the tasks need.</param>
 /// <param name="Count">The number of such tasks that this node plans.</param>
 /// <param name="Why">A short message that says what is missing.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TasksUnserved(string Tool, int Count, string Why) : Notice;
+internal sealed record TasksUnserved(string Tool, int Count, string Why) : Notice;

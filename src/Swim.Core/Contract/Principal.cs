@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
@@ -7,8 +6,7 @@ namespace Swim.Core.Contract;
 /// <summary>The caller of a command, as authenticated by the node that received the command.</summary>
 /// <param name="Name">The caller's display name. It is empty if no authentication was required.</param>
 /// <param name="GrantsText">The caller's permissions, in the text format of <see cref="Primitives.Grants"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Principal(string Name, string GrantsText)
+internal sealed record Principal(string Name, string GrantsText)
 {
     private const int TextBytesMax = 1_024;
 
@@ -24,8 +22,7 @@ public sealed record Principal(string Name, string GrantsText)
 /// <summary>
 /// Revokes the access token with the given ID, so that every member rejects it from now on. The reply is <c>TokenRevoked</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RevokeTokenCommand(ulong Token) : SystemCommand
+internal sealed record RevokeTokenCommand(ulong Token) : SystemCommand
 {
     internal override bool IsRead => false;
 
@@ -36,8 +33,7 @@ public sealed record RevokeTokenCommand(ulong Token) : SystemCommand
 }
 
 /// <summary>The reply to a <c>RevokeTokenCommand</c>. <paramref name="Acked"/> says how durable the revocation is.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TokenRevoked(AckLevel Acked) : Reply
+internal sealed record TokenRevoked(AckLevel Acked) : Reply
 {
     internal static WireForm<TokenRevoked> Form => new(
         1,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -7,8 +6,7 @@ namespace Swim.Core.Contract;
 /// <param name="Reason">The kind of rejection, which the API maps to a gRPC status.</param>
 /// <param name="Code">A stable, uppercase error code for programs.</param>
 /// <param name="Message">A message for people that says what is wrong and what to do.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Refused(RefusalReason Reason, string Code, string Message) : Reply
+internal sealed record Refused(RefusalReason Reason, string Code, string Message) : Reply
 {
     /// <summary>How long to wait before trying again, or zero if unknown.</summary>
     public TimeSpan RetryAfter { get; init; }
@@ -30,8 +28,7 @@ public sealed record Refused(RefusalReason Reason, string Code, string Message) 
 }
 
 /// <summary>The kinds of rejection, which correspond to gRPC status codes.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RefusalReason : byte
+internal enum RefusalReason : byte
 {
     /// <summary>No owner knows the requested item.</summary>
     NotFound = 1,

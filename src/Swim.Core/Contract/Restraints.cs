@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Contract;
 
 /// <summary>
@@ -10,9 +8,7 @@ namespace Swim.Core.Contract;
 /// <param name="Max">The number of permits that are currently allowed. For an adaptive limit, this is the learned value.</param>
 /// <param name="Held">The number of permits in use.</param>
 /// <param name="Waiting">The number of tasks that are waiting for a permit.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LimitLook(string Name, TimeSpan Period, int Max, int Held, int Waiting);
+internal sealed record LimitLook(string Name, TimeSpan Period, int Max, int Held, int Waiting);
 
 /// <summary>A snapshot of one planner's circuit breaker, with the number of tasks that it blocks.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BreakerLook(string Category, BreakerState State, int Waiting);
+internal sealed record BreakerLook(string Category, BreakerState State, int Waiting);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -6,8 +5,7 @@ namespace Swim.Core.Contract;
 /// <summary>
 /// Resumes a cluster that was restored from a backup. Such a cluster starts in a paused state. The reply is <c>ClusterResumed</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ResumeClusterCommand : SystemCommand
+internal sealed record ResumeClusterCommand : SystemCommand
 {
     internal override bool IsRead => false;
 
@@ -18,8 +16,7 @@ public sealed record ResumeClusterCommand : SystemCommand
 /// <summary>The reply to a <c>ResumeClusterCommand</c>, which confirms that the cluster isn't paused.</summary>
 /// <param name="WasPaused">False if no member that replied knew of a pause.</param>
 /// <param name="Acked">How durable the change is.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClusterResumed(bool WasPaused, AckLevel Acked) : Reply
+internal sealed record ClusterResumed(bool WasPaused, AckLevel Acked) : Reply
 {
     internal static WireForm<ClusterResumed> Form => new(
         2,
@@ -32,5 +29,4 @@ public sealed record ClusterResumed(bool WasPaused, AckLevel Acked) : Reply
 }
 
 /// <summary>Reports that this node has learned that its cluster is paused, or has been resumed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClusterPauseChanged(bool IsPaused) : Notice;
+internal sealed record ClusterPauseChanged(bool IsPaused) : Notice;

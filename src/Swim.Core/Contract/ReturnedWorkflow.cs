@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 
 namespace Swim.Core.Contract;
 
@@ -8,8 +7,7 @@ namespace Swim.Core.Contract;
 /// place of the attempt's output. They consist of a zero byte (which no JSON starts with), the length of the canonical definition as a
 /// big-endian 32-bit integer, the definition, and the input.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ReturnedWorkflow
+internal static class ReturnedWorkflow
 {
     // Error: INVALID_WORKFLOW (attempt)
     // Links: [returned a workflow](docs/guide/typed-flows.md#return-a-workflow-from-a-handler)

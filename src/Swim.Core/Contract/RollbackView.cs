@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -8,8 +7,7 @@ namespace Swim.Core.Contract;
 /// roll back: <c>Undone</c> were compensated or waived, <c>Owed</c> are pending, <c>Failed</c> couldn't be compensated, and <c>Unknown</c>
 /// may not have happened. Stray effects count as pending.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RollbackView(int Undone, int Owed, int Failed, int Unknown)
+internal sealed record RollbackView(int Undone, int Owed, int Failed, int Unknown)
 {
     // Error: ROLLBACK_FAILED (retry). You tried to delete a workflow that has a failed compensation.
     // Remedy: Run `swim retry` or `swim waive` first.
@@ -55,8 +53,7 @@ public sealed record RollbackView(int Undone, int Owed, int Failed, int Unknown)
 /// <param name="Undo">The child workflow that runs or ran the compensation, or zero if there is none.</param>
 /// <param name="Code">The error code of the failed compensation, or the reason why the task didn't succeed. It is empty otherwise.</param>
 /// <param name="Message">The message that belongs to <c>Code</c>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record EffectView(string Task, ulong Key, EffectStanding Standing, WorkflowId Undo, string Code, string Message)
+internal sealed record EffectView(string Task, ulong Key, EffectStanding Standing, WorkflowId Undo, string Code, string Message)
 {
     internal static WireForm<EffectView> Form { get; } = new(
         6,
@@ -74,8 +71,7 @@ public sealed record EffectView(string Task, ulong Key, EffectStanding Standing,
 }
 
 /// <summary>The status of an effect once its saga must roll back. The statuses that need an operator come first.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum EffectStanding : byte
+internal enum EffectStanding : byte
 {
     /// <summary>The compensation has failed, and has no attempts left.</summary>
     Failed = 1,

@@ -1,4 +1,3 @@
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;

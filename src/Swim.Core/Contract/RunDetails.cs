@@ -1,13 +1,11 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
 /// <summary>The reasons why a workflow may need an operator's attention. A child workflow's concerns also apply to its ancestors.</summary>
 [Flags]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum Concerns
+internal enum Concerns
 {
     /// <summary>The workflow needs no attention.</summary>
     None = 0,
@@ -39,8 +37,7 @@ public enum Concerns
 /// <param name="Tool">The tool of the failed task.</param>
 /// <param name="Code">The error code.</param>
 /// <param name="Message">The start of the error message.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RunFailure(string Task, string Tool, string Code, string Message)
+internal sealed record RunFailure(string Task, string Tool, string Code, string Message)
 {
     internal static WireForm<RunFailure> Form { get; } = new(
         4,
@@ -55,8 +52,7 @@ public sealed record RunFailure(string Task, string Tool, string Code, string Me
 }
 
 /// <summary>Describes a task that is waiting for an event. <c>Task</c> is the task's path, and <c>Name</c> is the event's name.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AwaitedEvent(string Task, string Name)
+internal sealed record AwaitedEvent(string Task, string Name)
 {
     internal static WireForm<AwaitedEvent> Form { get; } = new WireForm<AwaitedEvent>(
         2,
@@ -125,8 +121,7 @@ internal readonly record struct AddedTaskCount(int Tasks, int Ended)
 /// <param name="Waits">Up to <see cref="WaitsMax"/> events that the workflow is waiting for, with approvals first.</param>
 /// <param name="WaitCount">The total number of tasks that are waiting for an event.</param>
 /// <param name="HasUndos">True if the workflow has compensations, and so can be rolled back.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RunDetails(Concerns Concerns, RunFailure? Failure, IReadOnlyList<AwaitedEvent> Waits, int WaitCount, bool HasUndos)
+internal sealed record RunDetails(Concerns Concerns, RunFailure? Failure, IReadOnlyList<AwaitedEvent> Waits, int WaitCount, bool HasUndos)
 {
     /// <summary>The maximum number of entries in <c>Waits</c>, which keeps a page of 1,000 workflows small.</summary>
     public const int WaitsMax = 5;
@@ -171,8 +166,7 @@ public sealed record RunDetails(Concerns Concerns, RunFailure? Failure, IReadOnl
 /// <param name="NamePart">A string that the workflow's name must contain, ignoring case.</param>
 /// <param name="FailedTool">The tool that the workflow's <see cref="RunFailure"/> must have.</param>
 /// <param name="FailedCode">The error code that the workflow's <c>RunFailure</c> must have.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RunFocus(Concerns Concerns, string NamePart = "", string FailedTool = "", string FailedCode = "")
+internal sealed record RunFocus(Concerns Concerns, string NamePart = "", string FailedTool = "", string FailedCode = "")
 {
     internal static WireForm<RunFocus> Form { get; } = new(
         4,

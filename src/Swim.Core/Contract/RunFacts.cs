@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
@@ -7,8 +6,7 @@ namespace Swim.Core.Contract;
 /// <summary>
 /// A workflow's labels, pause state and parent, which views and lists include. Each label has the form <c>name=value</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RunFacts(IReadOnlyList<string> Labels, bool IsPaused, WorkflowId? Parent)
+internal sealed record RunFacts(IReadOnlyList<string> Labels, bool IsPaused, WorkflowId? Parent)
 {
     /// <summary>The reason why a successful workflow has no output although its document defines one. It is empty otherwise.</summary>
     public string OutputError { get; init; } = "";
@@ -31,8 +29,7 @@ public sealed record RunFacts(IReadOnlyList<string> Labels, bool IsPaused, Workf
 /// <param name="UntilUnixMs">Includes only workflows that were submitted before this time. Zero means no upper bound.</param>
 /// <param name="WithChildren">True to include child workflows.</param>
 /// <param name="OnlyPaused">True to include only paused workflows.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RunSearch(
+internal sealed record RunSearch(
     IReadOnlyList<string> Labels, string Error = "", long SinceUnixMs = 0, long UntilUnixMs = 0, bool WithChildren = false,
     bool OnlyPaused = false)
 {

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
@@ -8,8 +7,7 @@ namespace Swim.Core.Contract;
 /// Reads or changes a schedule (a recurring job). <c>Action</c> selects the operation, and determines which other properties apply. The
 /// reply is <see cref="ScheduleShown"/>, or <see cref="Submitted"/> for a trigger.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ScheduleCommand(string Namespace, string Name, ScheduleAction Action) : BucketCommand
+internal sealed record ScheduleCommand(string Namespace, string Name, ScheduleAction Action) : BucketCommand
 {
     /// <summary>The size limit for the definition and the input together, in bytes.</summary>
     public const int DocumentBytesMax = 1024 * 1024;
@@ -103,8 +101,7 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
 }
 
 /// <summary>The operation that a <see cref="ScheduleCommand"/> performs.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ScheduleAction : byte
+internal enum ScheduleAction : byte
 {
     /// <summary>Reads the schedule.</summary>
     Get,
@@ -135,8 +132,7 @@ public enum ScheduleAction : byte
 }
 
 /// <summary>The reply to a <c>ScheduleCommand</c>: the schedule, or null if it has been deleted, and how durable that state is.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply
+internal sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply
 {
     /// <summary>The options of the previous version, if a replacement has changed the headers. It is null otherwise.</summary>
     internal SubmissionOptions? ReplacedOptions { get; init; }
@@ -172,8 +168,7 @@ public sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply
 /// <summary>
 /// Reads a page of the schedules in a namespace, starting after the position <c>After</c>. The reply is <c>SchedulesListed</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ListSchedulesCommand(string Namespace, ListPlace After, int Limit, BucketSet Buckets)
+internal sealed record ListSchedulesCommand(string Namespace, ListPlace After, int Limit, BucketSet Buckets)
     : PageCommand(Namespace, After, Limit, Buckets)
 {
     /// <summary>Includes only schedules whose name contains this string, ignoring case.</summary>
@@ -184,12 +179,10 @@ public sealed record ListSchedulesCommand(string Namespace, ListPlace After, int
 }
 
 /// <summary>The reply to a <c>ListSchedulesCommand</c>: a page of schedules.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SchedulesListed(IReadOnlyList<ListedSchedule> Schedules, bool HasMore, BucketSet Missing) : PageReply(HasMore, Missing)
+internal sealed record SchedulesListed(IReadOnlyList<ListedSchedule> Schedules, bool HasMore, BucketSet Missing) : PageReply(HasMore, Missing)
 {
     internal override IReadOnlyList<ListEntry> Entries => Schedules;
 }
 
 /// <summary>A schedule in a list, with its sort position.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ListedSchedule(ListPlace Place, ScheduleView View) : ListEntry(Place);
+internal sealed record ListedSchedule(ListPlace Place, ScheduleView View) : ListEntry(Place);

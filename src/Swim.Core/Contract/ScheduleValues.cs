@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
@@ -16,8 +15,7 @@ namespace Swim.Core.Contract;
 /// <param name="WindowMs">
 /// The maximum age of a missed occurrence that still runs. Zero means the cluster's grace period, which is also the upper limit.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ScheduleTiming(
+internal sealed record ScheduleTiming(
     string Cron, string Zone = "UTC", long JitterMs = 0, OverlapPolicy Overlap = default, CatchUpPolicy CatchUp = default,
     long WindowMs = 0)
 {
@@ -39,8 +37,7 @@ public sealed record ScheduleTiming(
 }
 
 /// <summary>What happens to an occurrence if the schedule's previous run hasn't finished.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum OverlapPolicy : byte
+internal enum OverlapPolicy : byte
 {
     /// <summary>The occurrence starts no run.</summary>
     Skip,
@@ -56,8 +53,7 @@ public enum OverlapPolicy : byte
 }
 
 /// <summary>Which occurrences run if they were missed while no node could submit them.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum CatchUpPolicy : byte
+internal enum CatchUpPolicy : byte
 {
     /// <summary>Only the latest missed occurrence runs.</summary>
     Latest,
@@ -70,8 +66,7 @@ public enum CatchUpPolicy : byte
 }
 
 /// <summary>A range of a schedule's occurrences in Unix milliseconds, which excludes <c>AfterMs</c> and includes <c>ToMs</c>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct TickRange(long AfterMs, long ToMs)
+internal readonly record struct TickRange(long AfterMs, long ToMs)
 {
     internal static TickRange Read(ref MessagePackReader reader) => reader.ReadFields(2, static (ref from) =>
         new TickRange(from.ReadCount(), from.ReadCount()));
@@ -95,8 +90,7 @@ public readonly record struct TickRange(long AfterMs, long ToMs)
 /// </param>
 /// <param name="Backfill">The timestamp that identifies the backfill to which <paramref name="BackfilledMs"/> belongs.</param>
 /// <param name="BackfilledMs">The time of the last occurrence that the backfill has handled.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ScheduleProgress(
+internal readonly record struct ScheduleProgress(
     long TickMs, WorkflowId Run, long Skipped, bool IsQueueing, ulong Backfill, long BackfilledMs)
 {
     internal static ScheduleProgress Read(ref MessagePackReader reader) => reader.ReadFields(6, static (ref from) =>
@@ -119,8 +113,7 @@ public readonly record struct ScheduleProgress(
 /// Describes a schedule to clients. <paramref name="Backfill"/> is the remaining range of a backfill, and <paramref name="Problem"/> is the
 /// reason why the current occurrence is waiting.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ScheduleView(
+internal sealed record ScheduleView(
     string Name, string Workflow, ScheduleTiming Timing, bool IsPaused, ScheduleProgress Progress, TickRange Backfill, string SavedBy,
     string Problem)
 {

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -13,8 +11,7 @@ namespace Swim.Core.Contract;
 /// <param name="Name">The name by which waits refer to the event.</param>
 /// <param name="EventId">Identifies the event. Signals with the same ID are duplicates of one event.</param>
 /// <param name="Payload">The payload, as canonical JSON.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SignalCommand(string Namespace, WorkflowId Id, string Name, string EventId, ReadOnlyMemory<byte> Payload)
+internal sealed record SignalCommand(string Namespace, WorkflowId Id, string Name, string EventId, ReadOnlyMemory<byte> Payload)
     : WorkflowCommand(Namespace, Id)
 {
     /// <summary>The size limit for <see cref="Payload"/>, in bytes.</summary>

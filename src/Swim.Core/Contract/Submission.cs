@@ -1,8 +1,5 @@
-using System.ComponentModel;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Contract;
 
@@ -16,8 +13,7 @@ namespace Swim.Core.Contract;
 /// <param name="Definition">The definition in canonical form, at most <c>WorkflowLimits.DefinitionBytesMax</c> bytes.</param>
 /// <param name="Input">A JSON value in UTF-8. It is empty if there is no input.</param>
 /// <param name="Ack">The durability to wait for. If it isn't reached within a second, the reply reports the level that was reached.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SubmitCommand(
+internal sealed record SubmitCommand(
     WorkflowId Id, string Namespace, string Key, ReadOnlyMemory<byte> Definition, ReadOnlyMemory<byte> Input, AckLevel Ack)
     : WorkflowCommand(Namespace, Id)
 {
@@ -119,8 +115,7 @@ public sealed record SubmitCommand(
 /// The reply to a submission, a signal or a schedule trigger. It confirms that the item is stored, and <c>Existing</c> is true if it
 /// already was.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Submitted(WorkflowId Id, AckLevel Acked, bool Existing) : Reply
+internal sealed record Submitted(WorkflowId Id, AckLevel Acked, bool Existing) : Reply
 {
     /// <summary>
     /// The workflow method's reply to a request (a signal that waits for one). It is null for any other command, and if the method didn't

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
@@ -13,8 +12,7 @@ namespace Swim.Core.Contract;
 /// <param name="Generation">The number of times that the task has been reopened.</param>
 /// <param name="Attempt">The attempt number within the generation, starting at 1.</param>
 /// <param name="Token">The timestamp of the claim.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct AttemptId(WorkflowId Workflow, int Task, int Generation, int Attempt, ulong Token) : IComparable<AttemptId>
+internal readonly record struct AttemptId(WorkflowId Workflow, int Task, int Generation, int Attempt, ulong Token) : IComparable<AttemptId>
 {
     /// <summary>
     /// A key that all attempts of the task share within one generation. An external service can use it to apply the task's effect only
@@ -76,8 +74,7 @@ public readonly record struct AttemptId(WorkflowId Workflow, int Task, int Gener
 /// <param name="Tool">The tool's name.</param>
 /// <param name="Arguments">A JSON object in UTF-8, in which all references are resolved.</param>
 /// <param name="Timeout">The time after which the host must fail the attempt with TIMEOUT.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StartTask(AttemptId Attempt, string Tool, ReadOnlyMemory<byte> Arguments, TimeSpan Timeout) : Output
+internal sealed record StartTask(AttemptId Attempt, string Tool, ReadOnlyMemory<byte> Arguments, TimeSpan Timeout) : Output
 {
     /// <summary>True for an HTTP task whose submitter had the grant <c>http:private</c>.</summary>
     public bool HasPrivateHttp { get; init; }
@@ -93,8 +90,7 @@ public sealed record StartTask(AttemptId Attempt, string Tool, ReadOnlyMemory<by
 }
 
 /// <summary>Tells the host to stop an attempt if it is still running. The host reports its outcome as usual.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StopTask(AttemptId Attempt) : Output;
+internal sealed record StopTask(AttemptId Attempt) : Output;
 
 /// <summary>The outcome of an attempt, as reported by the node that ran it.</summary>
 /// <param name="Kind">Whether the attempt succeeded, failed or was stopped.</param>
@@ -104,8 +100,7 @@ public sealed record StopTask(AttemptId Attempt) : Output;
 /// <param name="Failure">The reason why the attempt didn't succeed, or <see cref="TaskFailure.None"/> if it did.</param>
 /// <param name="StartedUnixMs">The start time by the executor's wall clock. It is only displayed, and no decision depends on it.</param>
 /// <param name="FinishedUnixMs">The finish time by the executor's wall clock. It is only displayed, and no decision depends on it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AttemptOutcome(
+internal sealed record AttemptOutcome(
     AttemptOutcomeKind Kind,
     ReadOnlyMemory<byte> Output,
     TaskFailure Failure,
@@ -113,8 +108,7 @@ public sealed record AttemptOutcome(
     long FinishedUnixMs);
 
 /// <summary>The ways in which an attempt can finish on its executor.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum AttemptOutcomeKind : byte
+internal enum AttemptOutcomeKind : byte
 {
     /// <summary>The attempt returned a result.</summary>
     Succeeded = 1,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
@@ -7,8 +6,7 @@ namespace Swim.Core.Contract;
 /// <summary>The progress that a running attempt has reported. It is kept only in the planner's memory, and never stored.</summary>
 /// <param name="Millionths">The completed fraction of the work, from 0 to <see cref="Whole"/>.</param>
 /// <param name="Message">A message for people, in at most <see cref="MessageBytesMax"/> bytes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TaskProgress(int Millionths, string Message)
+internal sealed record TaskProgress(int Millionths, string Message)
 {
     /// <summary>The value of <c>Millionths</c> that means 100%.</summary>
     public const int Whole = 1_000_000;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -9,8 +8,7 @@ namespace Swim.Core.Contract;
 /// knows which buckets may have lost data if the record is damaged. The default value is <see cref="Every"/>, because a record without a
 /// list could affect any bucket.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly struct TouchedBuckets
+internal readonly struct TouchedBuckets
 {
     /// <summary>
     /// The maximum number of buckets that are listed individually. A record that affects more counts as affecting all buckets.

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -12,8 +11,7 @@ namespace Swim.Core.Contract;
 /// <param name="Known">
 /// The fingerprint of the view that the caller already has, or 0. If set, the wait also ends as soon as the view differs.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record GetCommand(string Namespace, WorkflowId Id, TimeSpan Wait, ulong Known = 0) : WorkflowCommand(Namespace, Id)
+internal sealed record GetCommand(string Namespace, WorkflowId Id, TimeSpan Wait, ulong Known = 0) : WorkflowCommand(Namespace, Id)
 {
     /// <summary>The only task to return, with its complete output of any size. If empty, all tasks are returned.</summary>
     public string Task { get; init; } = "";
@@ -41,8 +39,7 @@ public sealed record GetCommand(string Namespace, WorkflowId Id, TimeSpan Wait, 
 }
 
 /// <summary>The reply to a <c>GetCommand</c>: the current view of a workflow.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Shown(WorkflowView View) : Reply
+internal sealed record Shown(WorkflowView View) : Reply
 {
     /// <summary>If the view has only a page of the tasks, the index of its first task and the workflow's total number of tasks.</summary>
     public (int From, int Total)? Page { get; init; }
@@ -56,8 +53,7 @@ public sealed record Shown(WorkflowView View) : Reply
 /// the longest chain of dependencies, and <c>Durable</c> says how durable the shown state is. <c>SupersededBy</c> is the workflow that
 /// replaced this one, or that kept the idempotency key after both were submitted during a partition.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkflowView(
+internal sealed record WorkflowView(
     WorkflowId Id,
     string Namespace,
     string Name,
@@ -105,8 +101,7 @@ public sealed record WorkflowView(
 /// <param name="FinishedUnixMs">
 /// The time at which the task finished, by the clock of the owner that stored the outcome. It is 0 if the task hasn't finished.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TaskView(
+internal sealed record TaskView(
     string Id,
     string Tool,
     IReadOnlyList<string> DependsOn,

@@ -1,12 +1,9 @@
 using Swim.Core.Api;
-using Swim.Core.Backups;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Schedules;
-using Swim.Core.Sealing.Search;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Kernel;
 

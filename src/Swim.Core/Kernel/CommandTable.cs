@@ -1,12 +1,8 @@
 using Swim.Core.Api;
-using Swim.Core.Api.Wire;
-using Swim.Core.Backups;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Runs.History;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Kernel;
 

@@ -1,5 +1,4 @@
 using Swim.Core.Api;
-using Swim.Core.Api.Wire;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 

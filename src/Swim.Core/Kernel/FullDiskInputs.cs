@@ -1,9 +1,8 @@
 using Swim.Core.Api;
 using Swim.Core.Contract;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Repair;
 
 namespace Swim.Core.Kernel;
 
@@ -23,7 +22,7 @@ internal sealed class FullDiskInputs(ReplicaComponents components, ReplicaInputs
     private readonly List<NodeTimer> _deferredTimers = [];
 
     // The placement (the owners of each bucket) at the time when the disk filled up, or null if the node hadn't joined yet.
-    private Placement? _placementBefore;
+    private PlacementView? _placementBefore;
     private long _nextAnnounceTicks;
 
     public void Begin(Now now, Func<int, bool> isDurable, Outbox outbox)
@@ -46,7 +45,7 @@ internal sealed class FullDiskInputs(ReplicaComponents components, ReplicaInputs
         _deferredTimers.Clear();
     }
 
-    public void OnPlacement(Placement placement) => _turn.SetPlacement(_replicator.ApplyPeerStatus(placement));
+    public void OnPlacement(PlacementView placement) => _turn.SetPlacement(_replicator.ApplyPeerStatus(placement));
 
     // Messages that aren't needed for reads are dropped. Their senders repeat them, or repair recovers their content.
     public void OnMessage(Now now, NodeId from, PeerMessage message, Outbox outbox)
@@ -99,7 +98,7 @@ internal sealed class FullDiskInputs(ReplicaComponents components, ReplicaInputs
 
     // Other nodes have taken over for this one, and it has dropped their writes. So it repairs with all of its peers, which fetches the
     // missing data, before it plans anything.
-    private void CatchUp(Now now, Placement placement, Outbox outbox)
+    private void CatchUp(Now now, PlacementView placement, Outbox outbox)
     {
         normalInputs.Begin(now, outbox);
         var peers = placement.LivePeers.ToList();

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
@@ -9,8 +8,7 @@ namespace Swim.Core.Kernel;
 /// Otherwise a crash could undo a write that a client or a peer already knows about. The outputs of an input that wrote nothing are held
 /// too, because they may reveal an earlier write that isn't durable yet.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HeldOutputs
+internal sealed class HeldOutputs
 {
     private readonly Queue<(long Position, Output Output)> _held = new();
 

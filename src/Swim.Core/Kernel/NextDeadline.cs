@@ -1,10 +1,6 @@
-using Swim.Core.Planning;
-using Swim.Core.Planning.Control;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
+using Swim.Core.Scheduling;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Kernel;
 

@@ -1,16 +1,10 @@
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Api;
-using Swim.Core.Backups;
-using Swim.Core.Cells;
-using Swim.Core.Consensus;
-using Swim.Core.Consensus.Checks;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Wire;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 
 namespace Swim.Core.Kernel;
 
@@ -19,8 +13,7 @@ namespace Swim.Core.Kernel;
 /// newer versions can add some. Decoding never throws: any other input that isn't a message of this version is rejected, and the caller
 /// counts it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PeerCodec
+internal static class PeerCodec
 {
     /// <summary>
     /// The maximum size of a message, 24 MiB, which leaves space for the largest submission. Pushes and repair keep their messages below 1

@@ -1,14 +1,7 @@
-using Swim.Core.Consensus;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
-using Swim.Core.Planning.Claims;
-using Swim.Core.Planning.Control;
-using Swim.Core.Planning.FollowUps;
-using Swim.Core.Planning.Holds;
-using Swim.Core.Planning.Majority;
-using Swim.Core.Planning.Methods;
-using Swim.Core.Planning.Methods.Messages;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Scheduling;
 
 namespace Swim.Core.Kernel;
 

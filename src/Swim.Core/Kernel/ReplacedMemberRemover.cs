@@ -1,10 +1,9 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 
 namespace Swim.Core.Kernel;
 
@@ -119,5 +118,4 @@ internal sealed class ReplacedMemberRemover(TurnContext turn, CellStore store, R
 /// Warns that the member list is nearly full: <paramref name="Members"/> of <paramref name="Most"/> entries are in use, and
 /// <paramref name="Dead"/> of them are dead members.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MembersCrowded(int Members, int Dead, int Most) : Notice;
+internal sealed record MembersCrowded(int Members, int Dead, int Most) : Notice;

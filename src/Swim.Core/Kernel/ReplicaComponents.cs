@@ -1,14 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Consensus;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Packs;
-using Swim.Core.Runs;
-using Swim.Core.Schedules;
-using Swim.Core.Sealing;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Kernel;
 

@@ -1,12 +1,8 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Sealing;
-using Swim.Core.Storage;
+using Swim.Core.State;
 
 namespace Swim.Core.Kernel;
 
@@ -15,8 +11,7 @@ namespace Swim.Core.Kernel;
 /// plans their workflows. It is synchronous and deterministic, and each turn (a batch of inputs) ends with a log record. <c>StateKernel</c>
 /// drives it, and holds its outputs until that record is durable.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ReplicaCore : ReplicaView
+internal sealed class ReplicaCore : ReplicaView
 {
     private readonly ReplicaInputs _inputs;
     private readonly FullDiskInputs _fullDisk;
@@ -84,7 +79,7 @@ public sealed class ReplicaCore : ReplicaView
     internal long RebuildIndex(IDisk disk) =>
         new ArchiveIndexRebuilder(Store, new HistoryDisk(disk, Store.Resources.Shares.OfPackCache)).Run();
 
-    /// <inheritdoc cref="Planning.Limits.LimitOwner.RestoreStarts"/>
+    /// <inheritdoc cref="Scheduling.LimitOwner.RestoreStarts"/>
     internal bool RestoreRateStarts(Now now, ReadOnlyMemory<byte> content) =>
         Components.Planner.Waiting.LimitOwner.RestoreStarts(now, content);
 
@@ -92,7 +87,7 @@ public sealed class ReplicaCore : ReplicaView
     public void Start(Now now, Outbox outbox) => _inputs.Start(now, outbox);
 
     /// <summary>Handles a change of the members or owners. The core takes part in the cluster from the first call on.</summary>
-    public void OnPlacement(Now now, Placement placement, Outbox outbox) => _inputs.OnPlacement(now, placement, outbox);
+    public void OnPlacement(Now now, PlacementView placement, Outbox outbox) => _inputs.OnPlacement(now, placement, outbox);
 
     /// <summary>
     /// Handles a message from another node in a turn of its own. A malformed cell is rejected without affecting the rest of the message.
@@ -175,7 +170,7 @@ public sealed class ReplicaCore : ReplicaView
     public void GoOn(Now now, Outbox outbox) => _fullDisk.End(now, outbox);
 
     /// <summary>Replaces <see cref="OnPlacement"/> while the disk is full.</summary>
-    public void SeePlacement(Placement placement) => _fullDisk.OnPlacement(placement);
+    public void SeePlacement(PlacementView placement) => _fullDisk.OnPlacement(placement);
 
     /// <summary>Replaces <see cref="OnMessage"/> while the disk is full. Only the messages that reads need are handled.</summary>
     public void TakeRead(Now now, NodeId from, PeerMessage message, Outbox outbox) => _fullDisk.OnMessage(now, from, message, outbox);

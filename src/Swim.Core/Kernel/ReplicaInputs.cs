@@ -1,18 +1,12 @@
 using Swim.Core.Api;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Consensus;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
-using Swim.Core.Planning;
-using Swim.Core.Planning.Majority;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Collection;
-using Swim.Core.Replication.Gossip;
-using Swim.Core.Schedules;
-using Swim.Core.Sealing;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Kernel;
 
@@ -58,7 +52,7 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         PublishClusterChanges(outbox);
     }
 
-    public void OnPlacement(Now now, Placement placement, Outbox outbox)
+    public void OnPlacement(Now now, PlacementView placement, Outbox outbox)
     {
         Begin(now, outbox);
         var previous = _turn.Placement;

@@ -1,16 +1,11 @@
-using System.ComponentModel;
 using Swim.Core.Api;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Ownership;
-using Swim.Core.Pools;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Handoff;
-using Swim.Core.Runs;
-using Swim.Core.Sealing;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Kernel;
 
@@ -18,8 +13,7 @@ namespace Swim.Core.Kernel;
 /// The read-only view of the state core, for metrics, health checks, the API and the simulator's checkers. Nothing here changes the stored
 /// state. A cell is the unit of replicated state, and a frame is a batch of cells that a peer has sent.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class ReplicaView
+internal abstract class ReplicaView
 {
     private readonly Func<Bucket, Bucket> _withArchived;
 
@@ -114,9 +108,9 @@ public abstract class ReplicaView
     /// <summary>The number of ready tasks that this node plans, and that are waiting for a slot.</summary>
     public int WaitingCount => Components.Planner.Waiting.Queue.Tasks.Count;
 
-    /// <inheritdoc cref="Planning.Queue.PoolQueueLengths"/>
+    /// <inheritdoc cref="Scheduling.PoolQueueLengths"/>
     internal Dictionary<string, int> CountWaitingByPool() =>
-        Planning.Queue.PoolQueueLengths.Of(Components.Planner.Waiting.Queue.Tasks, Store, Components.Demoted);
+        PoolQueueLengths.Of(Components.Planner.Waiting.Queue.Tasks, Store, Components.Demoted);
 
     /// <summary>The number of tasks that this node plans and that haven't started, whether or not they are ready.</summary>
     public long BacklogCount => Components.Planner.Waiting.Backlog.Count;
@@ -196,7 +190,7 @@ public abstract class ReplicaView
     public int RunningCount => Components.Runs.RunningCount;
 
     /// <summary>This core's view of each bucket's owners. Null until the node has joined. Read it only on the node's state loop.</summary>
-    public Placement? Placement => Components.Turn.Placement;
+    public PlacementView? Placement => Components.Turn.Placement;
 
     /// <summary>The language level that the cluster uses, as far as this node knows.</summary>
     public int ClusterLevel => Store.System.Level.Value;
@@ -223,7 +217,7 @@ public abstract class ReplicaView
     /// </summary>
     public string? WhyUnsettled => Replicator.RolloutReadiness.WaitReason;
 
-    /// <inheritdoc cref="Replication.Repair.RepairedPeerTracker.AwaitsPartner"/>
+    /// <inheritdoc cref="RepairedPeerTracker.AwaitsPartner"/>
     internal bool AwaitsPartner => Replicator.RepairedPeers.AwaitsPartner;
 
     /// <summary>

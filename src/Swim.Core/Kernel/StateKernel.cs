@@ -1,15 +1,11 @@
-using System.ComponentModel;
 using Swim.Core.Api;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
-using Swim.Core.Execution;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
-using Swim.Core.Planning;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Storage;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 
 namespace Swim.Core.Kernel;
 
@@ -45,11 +41,10 @@ namespace Swim.Core.Kernel;
 /// <item>The kernel isn't thread-safe, so a single loop must own it.</item>
 /// </list>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore scheduler)
+internal sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore scheduler)
 {
     // The placement that the scheduler was last given.
-    private Placement? _schedulerPlacement;
+    private PlacementView? _schedulerPlacement;
 
     private readonly Outbox _replicaOutbox = new();
     private readonly Outbox _schedulerOutbox = new();
@@ -124,7 +119,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         ApplyPlacement(now, replica.Keeper.OnMembers(now, members));
     }
 
-    private void ApplyPlacement(Now now, Placement placement)
+    private void ApplyPlacement(Now now, PlacementView placement)
     {
         EndReplicaTurn(now);
         UpdateScheduler(now, placement);
@@ -320,7 +315,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         else EndTurn(now);
     }
 
-    private void UpdateScheduler(Now now, Placement placement)
+    private void UpdateScheduler(Now now, PlacementView placement)
     {
         _schedulerPlacement = placement;
         scheduler.OnPlacement(now, placement, _schedulerOutbox);

@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Scheduling;
 
 namespace Swim.Core.Kernel;
 
@@ -12,7 +13,7 @@ internal sealed class TimerQueue
     /// The timer that the planner sets only to make <c>StateKernel</c> run a round of planning when no input arrives. If several of these
     /// are due, one round serves them all, so hosts pass this timer to <c>FireDue</c> as <c>merged</c>.
     /// </summary>
-    public static readonly NodeTimer TurnRequest = new(Planning.ReadyTaskPipeline.TimerKind, 0, 0);
+    public static readonly NodeTimer TurnRequest = new(ReadyTaskPipeline.TimerKind, 0, 0);
 
     private readonly PriorityQueue<NodeTimer, (long Due, long Order)> _timers = new();
     private long _order;

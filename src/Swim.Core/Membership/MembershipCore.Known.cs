@@ -4,7 +4,7 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <content>This part decides when the member list is saved to disk, and receives the cluster's language level.</content>
-public sealed partial class MembershipCore
+internal sealed partial class MembershipCore
 {
     private const int ImmediateSaveMembersMax = 16;
 

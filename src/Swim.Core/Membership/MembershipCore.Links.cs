@@ -4,7 +4,7 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <content>This part receives the outcomes of link tests. See <see cref="LinkMonitor"/>.</content>
-public sealed partial class MembershipCore
+internal sealed partial class MembershipCore
 {
     private const int StartupProbes = 3;
 

@@ -3,7 +3,7 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <content>This part has read-only properties for metrics and diagnostics.</content>
-public sealed partial class MembershipCore
+internal sealed partial class MembershipCore
 {
     /// <summary>Gets the counts of dropped inputs, by reason.</summary>
     public RejectCounts Rejects { get; } = new();

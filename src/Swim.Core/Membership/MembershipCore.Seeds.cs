@@ -7,7 +7,7 @@ namespace Swim.Core.Membership;
 /// This part resolves the seed names and handles the results of discovery. They determine when a new node is ready, and which dead
 /// ephemeral members can be removed.
 /// </content>
-public sealed partial class MembershipCore
+internal sealed partial class MembershipCore
 {
     /// <summary>True once another member has responded to this node.</summary>
     internal bool HasJoined => _pushPull.HasJoined;

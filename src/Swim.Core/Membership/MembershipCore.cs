@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
@@ -39,8 +38,7 @@ namespace Swim.Core.Membership;
 /// <item>Input from other nodes never throws. Input that can't be used is dropped and counted.</item>
 /// </list>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class MembershipCore
+internal sealed partial class MembershipCore
 {
     // If a stable cluster needs an update to measure gossip latency, some member creates one about this often, whatever the cluster's size.
     private const int SyntheticUpdatePeriods = 4;

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
 /// <summary>Specifies a node's identity and the members that it knows at startup. The host passes it to <c>MembershipCore</c>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MembershipSetup
+internal sealed record MembershipSetup
 {
     /// <summary>The default of <see cref="RemoveDeadAfter"/>.</summary>
     public static readonly TimeSpan UsualRemoveDeadAfter = TimeSpan.FromMinutes(2);

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Membership;
 
 /// <summary>A snapshot of one node's membership metrics.</summary>
@@ -9,6 +7,5 @@ namespace Swim.Core.Membership;
 /// <param name="News">The number of members for which an update is waiting to be gossiped.</param>
 /// <param name="ViewMismatches">The number of probe responses since startup whose sender had a different member table.</param>
 /// <param name="Coordinate">This node's network coordinate, from which round-trip times are estimated.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MembershipSnapshot(
+internal sealed record MembershipSnapshot(
     int HealthScore, int LossPerMille, int Suspicions, int News, long ViewMismatches, Coordinate Coordinate);

@@ -2,7 +2,7 @@ namespace Swim.Core.Membership;
 
 /// <summary>Specifies the options of the membership protocol, which detects failed nodes. The defaults suit a single data center. Durations
 /// must be positive, and counts can be at most 5,000. See docs/internals/membership.md.</summary>
-public sealed record SwimOptions
+internal sealed record SwimOptions
 {
     /// <summary>Gets the interval between probes (SWIM section 3.1). It must be at least twice <see cref="ProbeTimeout"/>. The default is 1
     /// second.</summary>

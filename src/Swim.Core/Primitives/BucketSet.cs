@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Numerics;
 
 namespace Swim.Core.Primitives;
@@ -6,8 +5,7 @@ namespace Swim.Core.Primitives;
 /// <summary>
 /// A set of bucket numbers, stored as a bitmap that always takes 512 bytes. It can't hold the system bucket, and isn't thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BucketSet
+internal sealed class BucketSet
 {
     /// <summary>The size of the bitmap in bytes.</summary>
     public const int Size = Buckets.Count / 8;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using MessagePack;
 
 namespace Swim.Core.Primitives;
@@ -7,8 +6,7 @@ namespace Swim.Core.Primitives;
 /// Divides the space of workflow IDs into a fixed number of buckets, which are the unit of ownership, replication and repair. The number
 /// never changes in the life of a cluster, and adding a node moves whole buckets (Dynamo, DeCandia et al. 2007, section 6.2, strategy 3).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Buckets
+internal static class Buckets
 {
     /// <summary>The number of buckets for workflows, which the Dynamo paper calls Q.</summary>
     public const int Count = 4096;

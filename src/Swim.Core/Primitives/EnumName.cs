@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Primitives;
 
 /// <summary>Formats the name of an enum value in the style of the .proto files, the documentation and all messages.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class EnumName
+internal static class EnumName
 {
     /// <summary>Returns the name in uppercase snake case, such as <c>RETRY_WAIT</c> for <c>RetryWait</c>.</summary>
     public static string Of<T>(T value)

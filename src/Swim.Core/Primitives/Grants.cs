@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Primitives;
 
 /// <summary>Specifies which API methods a caller may use. Each role includes the permissions of the roles before it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum Role
+internal enum Role
 {
     /// <summary>The caller may use no methods.</summary>
     None,
@@ -27,8 +24,7 @@ public enum Role
 /// tools that it may use, and the worker pools that it may serve. The text form is
 /// <c>[ROLE[@NAMESPACE,...]] [ACTION...] [no-enqueue] [TOOL...] [serve=POOL...]</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Grants
+internal sealed class Grants
 {
     /// <summary>The grant for HTTP requests to the private addresses that a node allows.</summary>
     public const string PrivateHttp = "http:private";

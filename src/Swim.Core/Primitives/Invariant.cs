@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Swim.Core.Primitives;
@@ -7,8 +6,7 @@ namespace Swim.Core.Primitives;
 /// Checks rules that only a bug in this program can break. The checks also run in release builds, and the host's loop ends the process if
 /// one fails.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Invariant
+internal static class Invariant
 {
     /// <summary>
     /// Throws <see cref="InvariantException"/> naming <paramref name="rule"/> unless <paramref name="condition"/> is true.
@@ -22,5 +20,4 @@ public static class Invariant
 /// <summary>
 /// The exception that is thrown when an <see cref="Invariant"/> is broken. It always indicates a bug in this program, and never bad input.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class InvariantException(string rule) : Exception($"Invariant broken: {rule}.");
+internal sealed class InvariantException(string rule) : Exception($"Invariant broken: {rule}.");

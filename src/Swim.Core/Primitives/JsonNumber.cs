@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Numerics;
 
@@ -12,8 +11,7 @@ namespace Swim.Core.Primitives;
 /// The canonical text applies the layout of ECMAScript's Number::toString (ECMA-262, section 6.1.6.1.20) to the exact digits. It has no
 /// exponent for up to 21 digits before the decimal point, or up to 6 decimal places to the first nonzero digit.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct JsonNumber
+internal readonly record struct JsonNumber
 {
     /// <summary>The maximum length of the text that is parsed, and the maximum number of digits in a value.</summary>
     public const int DigitsMax = 400;

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Primitives;
 
 /// <summary>
@@ -10,8 +8,7 @@ namespace Swim.Core.Primitives;
 /// Monotonic time in units of 100 ns since an arbitrary starting point. It never decreases. Timers and timeouts use only this value.
 /// </param>
 /// <param name="WallMs">Wall-clock time in milliseconds since 1970-01-01 UTC. It can jump, and is meant for timestamps and dates.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Now(long Ticks, long WallMs)
+internal readonly record struct Now(long Ticks, long WallMs)
 {
     /// <summary>
     /// How far the machine's wall clock has stepped ahead of <see cref="WallMs"/>, which doesn't follow such a step automatically. It is 0

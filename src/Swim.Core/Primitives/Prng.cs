@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Primitives;
 
 /// <summary>
@@ -7,8 +5,7 @@ namespace Swim.Core.Primitives;
 /// machine, which makes the core reproducible. Each core owns one generator, which its host seeds. The simulator derives that seed from the
 /// run's seed and the node ID. Don't use this class for secrets.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Prng(ulong seed)
+internal sealed class Prng(ulong seed)
 {
     private ulong _state = seed;
 

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.IO.Hashing;
 using System.Text;
 
@@ -9,8 +8,7 @@ namespace Swim.Core.Primitives;
 /// Computes seeded XxHash64 hashes that are the same on every machine and in every run. Use it for any hash that is stored, sent, or used
 /// to place data on the ring. <see cref="object.GetHashCode"/> is unsuitable for that, because it is seeded per process.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class StableHash
+internal static class StableHash
 {
     /// <summary>Returns the 64-bit hash of <paramref name="bytes"/>.</summary>
     public static ulong Of(ReadOnlySpan<byte> bytes, ulong seed = 0) => XxHash64.HashToUInt64(bytes, (long)seed);

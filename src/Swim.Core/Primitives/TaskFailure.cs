@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Primitives;
 
 /// <summary>
@@ -14,8 +12,7 @@ namespace Swim.Core.Primitives;
 /// <param name="RetryAfter">
 /// The minimum delay before the next attempt, or zero to leave the delay to the retry policy. It isn't stored.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TaskFailure(string Code, string Message, bool Retryable, TimeSpan RetryAfter = default)
+internal sealed record TaskFailure(string Code, string Message, bool Retryable, TimeSpan RetryAfter = default)
 {
     /// <summary>The value that stands for no failure.</summary>
     public static readonly TaskFailure None = new("", "", false);

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Primitives;
 
 /// <summary>The state of a task.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum TaskState : byte
+internal enum TaskState : byte
 {
     /// <summary>The task is waiting for its dependencies or for a slot.</summary>
     Pending = 1,
@@ -35,8 +32,7 @@ public enum TaskState : byte
 }
 
 /// <summary>The state of a workflow. A final state is derived from the workflow's tasks instead of being stored.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum WorkflowState : byte
+internal enum WorkflowState : byte
 {
     /// <summary>Some task may still run.</summary>
     Running = 1,
@@ -61,8 +57,7 @@ public enum WorkflowState : byte
 }
 
 /// <summary>Extension methods for task and workflow states.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class States
+internal static class States
 {
     /// <summary>
     /// Returns true if the task has finished. It can then run again only in a new generation, such as after a manual retry.

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -10,8 +9,7 @@ namespace Swim.Core.Primitives;
 /// namespace and the idempotency key, or is random. <paramref name="Content"/> is a hash of the canonical definition and input. An ID is
 /// written as 32 hexadecimal digits.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct WorkflowId(ulong Place, ulong Content) : IComparable<WorkflowId>
+internal readonly record struct WorkflowId(ulong Place, ulong Content) : IComparable<WorkflowId>
 {
     // The instance is reused, because creating one takes longer than hashing a small document.
     [ThreadStatic]

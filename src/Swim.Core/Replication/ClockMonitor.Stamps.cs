@@ -1,5 +1,5 @@
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
+using Swim.Core.State;
 
 namespace Swim.Core.Replication;
 

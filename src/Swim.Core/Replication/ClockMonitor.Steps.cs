@@ -1,7 +1,6 @@
-using System.ComponentModel;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
+using Swim.Core.State;
 
 namespace Swim.Core.Replication;
 
@@ -153,8 +152,7 @@ internal sealed partial class ClockMonitor
 /// <summary>
 /// Tells the host that the wall clock's step forward is correct, and that its <see cref="PhysicalClock"/> must follow it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FollowClockStep : Output;
+internal sealed record FollowClockStep : Output;
 
 /// <summary>
 /// Tells the host that the wall clock's step back is correct, and that its <see cref="PhysicalClock"/> must follow up to <c>MostMs</c> of

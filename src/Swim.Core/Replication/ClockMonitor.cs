@@ -1,8 +1,7 @@
 using System.Buffers;
-using System.ComponentModel;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
 namespace Swim.Core.Replication;
 
@@ -239,27 +238,23 @@ internal sealed partial class ClockMonitor(TurnContext turn)
 /// Reports that this node accepts no writes, because its clock is <paramref name="ByMs"/> milliseconds ahead of its peers' clocks (or
 /// behind, if negative). Zero means that the clock is correct again.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClockIsOff(long ByMs) : Notice;
+internal sealed record ClockIsOff(long ByMs) : Notice;
 
 /// <summary>
 /// Reports that another node rejected this node's writes, because their timestamp was <paramref name="AheadMs"/> milliseconds ahead of that
 /// node's clock.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StampRefused(NodeId By, long AheadMs) : Notice;
+internal sealed record StampRefused(NodeId By, long AheadMs) : Notice;
 
 /// <summary>Requests the receiver's current time. The response is a <see cref="ClockTell"/>.</summary>
 /// <param name="AskedTicks">The sender's monotonic time. The response echoes it, so that the sender can measure the round trip.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClockAsk(long AskedTicks) : PeerMessage;
+internal sealed record ClockAsk(long AskedTicks) : PeerMessage;
 
 /// <summary>Responds to a <c>ClockAsk</c> with the sender's current time.</summary>
 /// <param name="AskedTicks">The value from the request.</param>
 /// <param name="WallMs">The sender's time in milliseconds since 1970, from the physical part of its clock.</param>
 /// <param name="IsRight">True if the sender considers its own clock correct.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClockTell(long AskedTicks, long WallMs, bool IsRight) : PeerMessage
+internal sealed record ClockTell(long AskedTicks, long WallMs, bool IsRight) : PeerMessage
 {
     /// <summary>
     /// The step of the sender's wall clock that the sender hasn't followed yet. It is negative for a step back, and 0 if there is none.
@@ -271,8 +266,7 @@ public sealed record ClockTell(long AskedTicks, long WallMs, bool IsRight) : Pee
 /// Announces that the sender accepts no writes, because its clock is off by <c>ByMs</c> milliseconds or its disk is full. It is sent every
 /// second while that lasts, and once more with zero when it is over.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClockOff(long ByMs) : PeerMessage
+internal sealed record ClockOff(long ByMs) : PeerMessage
 {
     /// <summary>The value of <c>ByMs</c> that represents <see cref="IsDiskFull"/> on the wire.</summary>
     public const long StandsStill = 1;
@@ -285,5 +279,4 @@ public sealed record ClockOff(long ByMs) : PeerMessage
 /// Tells the receiver that the sender rejected its writes, because their timestamps are <c>AheadMs</c> milliseconds ahead of the sender's
 /// clock.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClockAhead(long AheadMs) : PeerMessage;
+internal sealed record ClockAhead(long AheadMs) : PeerMessage;

@@ -1,6 +1,4 @@
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
 
 namespace Swim.Core.Replication;
 

@@ -1,8 +1,6 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication;
@@ -11,8 +9,7 @@ namespace Swim.Core.Replication;
 /// Reports the sender's memory usage to the nodes that push writes to it. The sender may use <paramref name="Bytes"/> of memory, of which
 /// its workflows take <paramref name="HeldBytes"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MemoryReport(long Bytes, long HeldBytes) : PeerMessage
+internal sealed record MemoryReport(long Bytes, long HeldBytes) : PeerMessage
 {
     /// <summary>Gets a value indicating whether the sender's disk has only the space left that deletion needs.</summary>
     public bool IsDiskShort { get; init; }
@@ -44,8 +41,7 @@ public sealed record MemoryReport(long Bytes, long HeldBytes) : PeerMessage
 }
 
 /// <summary>Reports that this node has started or stopped rejecting new work, because its workflows take too much memory.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MemoryFull(bool IsFull, long HeldBytes, long Bytes) : Notice;
+internal sealed record MemoryFull(bool IsFull, long HeldBytes, long Bytes) : Notice;
 
 /// <summary>
 /// Decides whether the owners of a bucket have enough memory for more data. A replica can't reject a push, so it sends a

@@ -1,10 +1,6 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
+using Swim.Core.State;
 
 namespace Swim.Core.Replication;
 
@@ -14,8 +10,7 @@ namespace Swim.Core.Replication;
 /// and responds with one batch.
 /// </summary>
 /// <param name="Messages">From 2 to <see cref="CountMax"/> messages, for each of which <see cref="IsPart"/> is true.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PeerBatch(IReadOnlyList<PeerMessage> Messages) : PeerMessage
+internal sealed record PeerBatch(IReadOnlyList<PeerMessage> Messages) : PeerMessage
 {
     /// <summary>The maximum number of messages in a batch.</summary>
     public const int CountMax = 512;

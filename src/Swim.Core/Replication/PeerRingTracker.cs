@@ -1,6 +1,5 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Repair;
 
 namespace Swim.Core.Replication;
 

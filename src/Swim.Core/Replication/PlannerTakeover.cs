@@ -1,4 +1,4 @@
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication;
@@ -21,7 +21,7 @@ internal sealed class PlannerTakeover(TurnContext turn)
     /// <summary>
     /// Starts a takeover for each bucket whose planner has gone down. Returns the owners with which the caller must open an exchange.
     /// </summary>
-    public SortedSet<NodeId> OnPlacement(Placement previous)
+    public SortedSet<NodeId> OnPlacement(PlacementView previous)
     {
         var current = turn.Placement;
         var owners = new SortedSet<NodeId>();

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Packs;
-using Swim.Core.Replication.Writers;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication;
@@ -19,8 +16,7 @@ namespace Swim.Core.Replication;
 /// The number of home owners of each bucket, which are the nodes that normally store it. It must be at least 1, or
 /// <see cref="AllMembers"/>.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas = 3)
+internal sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas = 3)
 {
     /// <summary>The maximum number of owners to which writes are pushed directly. With more owners, writes spread by gossip.</summary>
     public const int PushedOwnersMax = 5;
@@ -146,7 +142,7 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
     /// <summary>
     /// Gets the time after which an attempt is lost if its executor hasn't responded to repeated requests. The default is 1 minute.
     /// </summary>
-    public TimeSpan AnswerPatience { get; init; } = TimeSpan.FromMinutes(1);
+    public TimeSpan AnswerTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// Gets the time without a sign of an attempt after which the planner contacts its executor again. The default is 1.5 seconds.
@@ -187,7 +183,7 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
     /// Gets a value indicating whether a starting node opens the repair exchanges that a rollout waits for immediately, instead of in their
     /// regular order. The default is false.
     /// </summary>
-    public bool HastensSettling { get; init; }
+    public bool SettlesEarly { get; init; }
 
     /// <summary>
     /// How long a node without a majority holds back irreversible decisions. Zero turns quorum checks off, and

@@ -1,15 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Collection;
-using Swim.Core.Replication.Gossip;
-using Swim.Core.Replication.Handoff;
-using Swim.Core.Replication.Packs;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
-using Swim.Core.Replication.Writers;
+using Swim.Core.State;
 
 namespace Swim.Core.Replication;
 
@@ -86,7 +78,7 @@ internal sealed class Replicator
         var supplier = new CellSupplier(turn, store) { IsPeerFull = _memory.IsTooFullToCopy };
         Repairer = new Repairer(turn, store, supplier, InitialSync, Acks, Refusals);
         RolloutReadiness = new RolloutReadiness(turn, Readiness, InitialSync, _missingBuckets, Repairer);
-        Handoff = new Handoff.Handoff(turn, store, supplier, Repairer);
+        Handoff = new Handoff(turn, store, supplier, Repairer);
         UnreplicatedData = new UnreplicatedData(turn, store);
         LevelRaiser = new LevelRaiser(turn, store, writes, Readiness, RepairedPeers);
         _writer = new LocalWriterId(turn, store, Clock, Acks);
@@ -136,7 +128,7 @@ internal sealed class Replicator
 
     public RolloutReadiness RolloutReadiness { get; }
 
-    public Handoff.Handoff Handoff { get; }
+    public Handoff Handoff { get; }
 
     public UnreplicatedData UnreplicatedData { get; }
 
@@ -152,7 +144,7 @@ internal sealed class Replicator
     /// <summary>
     /// Adds to a placement what the members have announced: which of them can't write, and which are still copying buckets.
     /// </summary>
-    public Placement ApplyPeerStatus(Placement placement) =>
+    public PlacementView ApplyPeerStatus(PlacementView placement) =>
         placement.WithOff(Clock.ReadOnlyMembers).WithMissingBuckets(_missingBuckets.ByMember);
 
     /// <summary>Records an announcement that arrives while the disk is full. It takes effect with the next placement.</summary>
@@ -182,7 +174,7 @@ internal sealed class Replicator
     /// <summary>
     /// Handles a change of the members or the ring. <paramref name="previous"/> is null when the node has just joined the cluster.
     /// </summary>
-    public void OnPlacement(Placement? previous)
+    public void OnPlacement(PlacementView? previous)
     {
         var placement = _turn.Placement;
         var (returned, newPeers) = _peers.OnPlacement(placement);
@@ -394,7 +386,7 @@ internal sealed class Replicator
 
     // Returns true if this node lacked a majority, and a member has returned that kept running. That member may have finished work that
     // looks open here. The majority's side must not wait for as long, because one slow member would then stall the cluster.
-    private bool MayHaveMissedWork(Placement? previous, List<NodeId> returned) =>
+    private bool MayHaveMissedWork(PlacementView? previous, List<NodeId> returned) =>
         previous is not null && previous.LiveMembers * 2 <= previous.Map.Members.Length
         && returned.Exists(peer => previous.EpochOf(peer) == _turn.Placement.EpochOf(peer));
 

@@ -1,6 +1,5 @@
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Repair;
 
 namespace Swim.Core.Replication;
 
@@ -40,7 +39,7 @@ internal sealed class RolloutReadiness(
         _nextCheckTicks = turn.Now.After(CheckPeriod);
         var placement = turn.Placement;
         var awaited = placement.LivePeers.Where(peer => _repairedRingByPeer.GetValueOrDefault(peer) != placement.Map.Fingerprint).ToList();
-        if (turn.Settings.HastensSettling) awaited.ForEach(repairer.Open);
+        if (turn.Settings.SettlesEarly) awaited.ForEach(repairer.Open);
         var obstacle = FindObstacle(placement, awaited);
         _stableSinceTicks = obstacle is null ? _stableSinceTicks ?? turn.Now.Ticks : null;
         WaitReason = obstacle ?? (turn.Now.Since(_stableSinceTicks!.Value) < StableTime
@@ -49,7 +48,7 @@ internal sealed class RolloutReadiness(
         if (WaitReason is null) _repairedRingByPeer.Clear();
     }
 
-    private string? FindObstacle(Placement placement, List<NodeId> awaited)
+    private string? FindObstacle(PlacementView placement, List<NodeId> awaited)
     {
         var peers = placement.LivePeers.ToList();
         if (placement.IsLeaving) return "The node is leaving.";
@@ -67,7 +66,7 @@ internal sealed class RolloutReadiness(
             members.Where(predicate).Select(placement.NameOf).FirstOrDefault();
     }
 
-    private static bool IsRingCurrent(Placement placement)
+    private static bool IsRingCurrent(PlacementView placement)
     {
         var wanted = placement.OtherHolders.Where(other => placement.Find(other)!.IsOnRing).Append(placement.Self);
         return wanted.Order().SequenceEqual(placement.Map.Members.ToArray().Select(static member => member.Id));

@@ -1,7 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
 namespace Swim.Core.Replication;
 
@@ -27,7 +27,7 @@ internal sealed class TurnContext(ReplicaSettings settings, Prng prng)
     /// <summary>
     /// The current owners of all buckets. It is null until the node has joined the cluster, and no input is handled before that.
     /// </summary>
-    public Placement Placement { get; private set; } = null!;
+    public PlacementView Placement { get; private set; } = null!;
 
     /// <summary>The messages that this node has sent to itself, to be delivered within the same turn.</summary>
     public Queue<PeerMessage> LocalMessages { get; } = [];
@@ -43,7 +43,7 @@ internal sealed class TurnContext(ReplicaSettings settings, Prng prng)
 
     public void Begin(Now now, Outbox outbox) => (Now, Outbox) = (now, outbox);
 
-    public void SetPlacement(Placement placement) => Placement = placement;
+    public void SetPlacement(PlacementView placement) => Placement = placement;
 
     /// <summary>
     /// Records that the disk is full. <paramref name="isDurable"/> tells whether the log has everything that is in memory for a bucket.

@@ -1,11 +1,6 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.State;
 
 namespace Swim.Core.Replication;
 
@@ -13,27 +8,23 @@ namespace Swim.Core.Replication;
 /// Requests the receiver's causal context for a bucket, which is the set of writes that it has seen there. A node that was removed from the
 /// cluster sends it to check its old data.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ContextAsk(int Bucket) : PeerMessage;
+internal sealed record ContextAsk(int Bucket) : PeerMessage;
 
 /// <summary>
 /// Responds to a <c>ContextAsk</c> with all writes that the sender has seen in the bucket. Those writes are on the sender's disk.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ContextTell(int Bucket, DotContext Context) : PeerMessage;
+internal sealed record ContextTell(int Bucket, DotContext Context) : PeerMessage;
 
 /// <summary>
 /// Reports how much of this node's old data no reachable owner has. The node was removed from the cluster and restarted empty. The old data
 /// isn't used, and stays in the node's directory until the owners have it or an operator deletes it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CellsLost(int Cells, int Workflows) : Notice;
+internal sealed record CellsLost(int Cells, int Workflows) : Notice;
 
 /// <summary>
 /// Tells the host that the owners have seen all of the quarantined data from before this node's removal, so its files can be deleted.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AsideCovered : Output;
+internal sealed record AsideCovered : Output;
 
 /// <summary>
 /// Finds out whether the data that this node stored before it was removed from the cluster also exists on other nodes. That data is

@@ -2,7 +2,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Swim.Client.Buffers;
-using Swim.Core.Cells;
+using Swim.Core.State;
 using Swim.Node.Observability;
 
 namespace Swim.Node.Calls;

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Swim.Client.Buffers;
-using Swim.Core.Cells;
+using Swim.Core.State;
 using Swim.Node.Hosting;
 
 namespace Swim.Node.Calls;

@@ -1,10 +1,9 @@
-using Swim.Core.Primitives;
 using System.Globalization;
 using System.Net;
 using Swim.Core.Membership;
-using Swim.Core.Ring;
+using Swim.Core.Placement;
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 
 namespace Swim.Node.Configuration;
 

@@ -3,13 +3,11 @@ using System.Diagnostics;
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Swim.Client.Security;
-using Swim.Core.Cells;
 using Swim.Core.Membership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Packs;
-using Swim.Core.Ring;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 using Swim.Node.Schedules;
 
@@ -475,7 +473,7 @@ public sealed record NodeOptions
         DecideAloneAfter = DecideAloneAfter == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : DecideAloneAfter,
         MemoryBytes = Memory.Bytes,
         TicksOf = ParseCron,
-        HastensSettling = UsesRollingUpdates,
+        SettlesEarly = UsesRollingUpdates,
         LevelRaising = new() { FoundingDelay = Seeds.Count > 0 || Discovery is not null ? LevelRaising.DiscoveryDelay : TimeSpan.Zero },
     };
 }

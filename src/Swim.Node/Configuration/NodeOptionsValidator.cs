@@ -1,10 +1,10 @@
 using System.Net;
 using System.Text;
 using Swim.Core.Membership;
+using Swim.Core.Placement;
 using Swim.Core.Replication;
-using Swim.Core.Ring;
-using Swim.Core.Storage;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
 namespace Swim.Node.Configuration;
 

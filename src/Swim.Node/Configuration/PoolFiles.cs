@@ -1,6 +1,6 @@
 using System.Text;
-using Swim.Core.Pools.Files;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Scheduling;
+using Swim.Core.Workflows;
 using Swim.Node.Documents;
 
 namespace Swim.Node.Configuration;

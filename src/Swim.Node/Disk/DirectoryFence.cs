@@ -1,4 +1,4 @@
-using Swim.Core.Storage;
+using Swim.Core.State;
 
 namespace Swim.Node.Disk;
 

@@ -1,5 +1,5 @@
 using Swim.Core.Primitives;
-using Swim.Core.Sealing;
+using Swim.Core.State;
 using Swim.Node.Platform;
 
 namespace Swim.Node.Disk;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.State;
 
 namespace Swim.Node.Disk;
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Storage;
+using Swim.Core.State;
 
 namespace Swim.Node.Disk;
 

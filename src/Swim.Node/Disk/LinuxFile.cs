@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Win32.SafeHandles;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Platform;
 
 namespace Swim.Node.Disk;

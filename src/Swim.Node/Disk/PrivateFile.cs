@@ -12,7 +12,7 @@ internal static class PrivateFile
     public static FileStream Open(string path, FileMode mode) => HostPlatform.Current.OpenPrivate(path, mode);
 
     /// <summary>Flushes the file's data to disk.</summary>
-    /// <exception cref="Swim.Core.Storage.DiskException">The disk has failed, or is full.</exception>
+    /// <exception cref="Swim.Core.State.DiskException">The disk has failed, or is full.</exception>
     public static void Sync(FileStream file) => HostPlatform.Current.SyncData(file.SafeFileHandle, file.Name);
 
     /// <summary>Renames a closed file, replacing any file at the destination, and makes the change durable.</summary>

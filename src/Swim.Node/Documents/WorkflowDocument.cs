@@ -1,6 +1,5 @@
 using System.Text;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 
 namespace Swim.Node.Documents;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using YamlDotNet.Core;
 
 namespace Swim.Node.Documents;

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 
 namespace Swim.Node.Documents;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using YamlDotNet.Core;
 
 namespace Swim.Node.Documents;

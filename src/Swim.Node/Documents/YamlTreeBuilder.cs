@@ -1,5 +1,5 @@
 using Swim.Client;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 

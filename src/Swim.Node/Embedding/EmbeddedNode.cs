@@ -12,7 +12,7 @@ using Swim.Client.Handlers;
 using Swim.Client.Hosting;
 using Swim.Client.Jobs;
 using Swim.Client.Security;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Api.Local;
 using Swim.Node.Configuration;
 using Swim.Node.Observability;

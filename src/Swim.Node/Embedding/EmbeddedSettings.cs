@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 using Swim.Client;
 using Swim.Client.Hosting.Settings;
 using Swim.Client.Security;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using static Swim.Node.Configuration.SettingNames;
@@ -62,7 +62,7 @@ internal static class EmbeddedSettings
         if (options.IsDataDirectorySpecified || options.Ephemeral || StoredNode.ExistsIn(options.DataDirectory)) return;
         throw Rejection(
         [
-            $"{Section}:Data is required outside the Development environment, because a deployment to another folder would lose the jobs "
+            $"{SettingNames.Section}:Data is required outside the Development environment, because a deployment to another folder would lose the jobs "
             + $"in '{Path.GetFullPath(options.DataDirectory)}'. Set it to a directory that deployments keep, such as /var/lib/shop/swim. "
             + "If an earlier release has a swim-data folder, move that folder there.",
         ]);
@@ -82,7 +82,7 @@ internal static class EmbeddedSettings
         NodeSetting setting, SwimNodeOptions codeOptions, IConfiguration configuration)
     {
         yield return (KeyOf(setting), ReadFromCode(setting, codeOptions));
-        yield return ReadFromSection(configuration.GetSection($"{Section}:{KeyOf(setting)}"));
+        yield return ReadFromSection(configuration.GetSection($"{SettingNames.Section}:{KeyOf(setting)}"));
         yield return (setting.Variable, NodeSettings.VariableOf(setting, name => configuration[name]));
         if (setting.Name == "seeds")
             yield return ReadFromSection(configuration.GetSection($"ConnectionStrings:{SwimWorkerRegistration.Name}"));
@@ -132,7 +132,7 @@ internal static class EmbeddedSettings
     private static IEnumerable<string> UnknownKeys(IConfiguration configuration)
     {
         var keys = NodeSettings.All.Select(KeyOf).ToList();
-        return configuration.GetSection(Section).GetChildren().Where(entry => !keys.Contains(entry.Key, StringComparer.OrdinalIgnoreCase))
+        return configuration.GetSection(SettingNames.Section).GetChildren().Where(entry => !keys.Contains(entry.Key, StringComparer.OrdinalIgnoreCase))
             .Select(entry => RemovedSettings.FindKey(entry.Key, entry.Path)
                 ?? $"{entry.Path} is not a setting of the node.{NearestName.Suggest(entry.Key, keys)}");
     }

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Swim.Client.Buffers;
-using Swim.Core.Cells;
+using Swim.Core.State;
 using Swim.Node.Calls;
 using Swim.Node.Observability;
 

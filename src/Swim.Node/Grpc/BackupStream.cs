@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Swim.Core.Backups;
 using Swim.Core.Contract;
+using Swim.Core.State;
 using Swim.Node.Calls;
 using Swim.Node.Platform;
 using Swim.Node.Serving;

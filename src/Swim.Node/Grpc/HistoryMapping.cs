@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Node.Calls;
 
 namespace Swim.Node.Grpc;

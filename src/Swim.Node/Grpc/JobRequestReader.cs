@@ -4,9 +4,6 @@ using Swim.Client;
 using Swim.Client.Jobs;
 using Swim.Client.Workflows;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Reading;
-using Swim.Core.Workflows.Tools;
 using Swim.Node.Calls;
 using Swim.V1;
 

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Grpc.Core;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Node.Serving;
 
 namespace Swim.Node.Grpc;

@@ -1,7 +1,7 @@
-using Swim.Core.Primitives;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
 namespace Swim.Node.Grpc;
@@ -10,7 +10,7 @@ namespace Swim.Node.Grpc;
 internal static class LevelMapping
 {
     /// <summary>Describes the cluster's language level. Call this only on the state loop's thread.</summary>
-    public static V1.GetLevelResponse ToProto(Placement placement, ReplicaCore replica)
+    public static V1.GetLevelResponse ToProto(PlacementView placement, ReplicaCore replica)
     {
         var members = placement.OtherHolders.Append(placement.Self).Order().Select(placement.Find).OfType<MemberRecord>();
         var isPending = replica.ClusterLevel < ClusterVersion.Latest;

@@ -1,5 +1,5 @@
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Node.Serving;
 using Swim.V1;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 using Swim.Node.Calls;
 using Swim.Node.Serving;

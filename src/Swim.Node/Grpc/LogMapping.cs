@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Swim.Node.Workers;
 
 namespace Swim.Node.Grpc;

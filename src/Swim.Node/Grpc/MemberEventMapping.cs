@@ -1,6 +1,6 @@
 using System.Globalization;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Replication;
 using Swim.Node.Hosting;
 using Swim.Node.Observability;

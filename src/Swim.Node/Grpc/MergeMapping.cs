@@ -102,7 +102,7 @@ internal static class MergeMapping
         return message;
     }
 
-    private static V1.ForkReport ToProto(Core.Contract.Journals.ForkReport fork) => new()
+    private static V1.ForkReport ToProto(Core.Contract.ForkReport fork) => new()
     {
         Kept = { fork.Kept.Select(ToProto) },
         Lost = { fork.Lost.Select(ToProto) },
@@ -110,7 +110,7 @@ internal static class MergeMapping
         More = fork.IsTruncated,
     };
 
-    private static V1.BranchStep ToProto(Core.Contract.Journals.BranchStep step) =>
+    private static V1.BranchStep ToProto(Core.Contract.BranchStep step) =>
         new() { Step = step.Step, Name = step.Name, Source = step.Source, ChildId = $"{step.Child}" };
 
     private static string NodeOf(NodeId node) => node == NodeId.None ? "" : node.ToString();

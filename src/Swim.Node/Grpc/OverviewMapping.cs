@@ -1,6 +1,5 @@
 using Swim.Core.Contract;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 using Swim.Node.Calls;
 using Swim.Node.Serving;
 using Swim.V1;

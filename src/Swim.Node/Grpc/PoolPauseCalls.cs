@@ -1,9 +1,7 @@
 using Grpc.Core;
-using Swim.Client.Syntax;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Swim.Node.Calls;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;

@@ -99,7 +99,7 @@ internal static class ProtoMapping
     /// <summary>Converts a duration to whole microseconds, or to -1 if it is null.</summary>
     public static long Micros(TimeSpan? time) => time is { } value ? (long)value.TotalMicroseconds : -1;
 
-    public static Problem ToProto(Swim.Core.Workflows.Documents.DocumentError error) =>
+    public static Problem ToProto(Swim.Core.Workflows.DocumentError error) =>
         new() { Message = error.Message, Line = error.Line, Column = error.Column, Suggestion = error.Suggestion };
 
     public static MemberReach ToProto(MemberRecord member, PeerReach? reach, Now now) => new()

@@ -1,6 +1,6 @@
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.V1;
 
@@ -13,7 +13,7 @@ namespace Swim.Node.Grpc;
 internal static class RingMapping
 {
     public static GetRingResponse ToProto(
-        Placement placement, ReplicaCore replica, MembersSnapshot members, WorkflowId? workflow, Func<NodeId, TimeSpan?> roundTripTo)
+        PlacementView placement, ReplicaCore replica, MembersSnapshot members, WorkflowId? workflow, Func<NodeId, TimeSpan?> roundTripTo)
     {
         var map = placement.Map;
         var response = new GetRingResponse
@@ -34,7 +34,7 @@ internal static class RingMapping
     }
 
     private static SortedDictionary<NodeId, V1.RingMember> CountBucketsByMember(
-        Placement placement, MembersSnapshot members, Func<NodeId, TimeSpan?> roundTripTo)
+        PlacementView placement, MembersSnapshot members, Func<NodeId, TimeSpan?> roundTripTo)
     {
         var byMember = new SortedDictionary<NodeId, V1.RingMember>();
         for (var i = 0; i < placement.Map.Members.Length; i++)
@@ -56,7 +56,7 @@ internal static class RingMapping
     }
 
     private static V1.RingMember MemberToProto(
-        Swim.Core.Ring.RingMember member, MembersSnapshot members, Func<NodeId, TimeSpan?> roundTripTo)
+        Swim.Core.Placement.RingMember member, MembersSnapshot members, Func<NodeId, TimeSpan?> roundTripTo)
     {
         var message = new V1.RingMember
         {

@@ -2,7 +2,6 @@ using Swim.Client;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Swim.Node.Calls;
 using Swim.Node.Schedules;
 using Swim.Node.Serving;

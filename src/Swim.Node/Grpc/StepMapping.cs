@@ -1,6 +1,6 @@
 using System.Text;
 using Grpc.Core;
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Node.Calls;
 using Swim.V1;

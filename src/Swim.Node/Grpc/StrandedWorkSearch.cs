@@ -1,9 +1,9 @@
 using Grpc.Core;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
-using Swim.Core.Planning.Majority;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Core.Workflows;
 using Swim.Node.Hosting;
 using Swim.Node.Serving;
@@ -68,7 +68,7 @@ internal sealed class StrandedWorkSearch(NodeParts parts, NodeId departing)
     }
 
     // This runs on the state loop. A node that isn't ready may have outdated copies of workflows that have finished.
-    private Step Scan(Placement placement, ReplicaView replica, int bucket)
+    private Step Scan(PlacementView placement, ReplicaView replica, int bucket)
     {
         var found = new Dictionary<WorkflowId, string>();
         for (var visited = 0; replica.IsReady && bucket < Buckets.Count && visited < WorkflowsPerStep; bucket++)

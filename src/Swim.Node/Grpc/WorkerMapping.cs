@@ -1,13 +1,10 @@
 using System.Globalization;
 using System.Text;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 using Swim.Node.Calls;
 using Swim.Node.Serving;
 

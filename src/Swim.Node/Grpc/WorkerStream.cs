@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 using Grpc.Core;
-using Swim.Core.Execution.Workers;
+using Swim.Core.Scheduling;
 using Swim.Node.Calls;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
@@ -83,7 +83,7 @@ internal sealed class WorkerStream : IAsyncDisposable
 
     private static async ValueTask<bool> CompletesWithinPingPeriodAsync(Task task)
     {
-        await task.WaitAsync(Core.Pools.WorkerTiming.PingPeriod).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await task.WaitAsync(Core.Scheduling.WorkerTiming.PingPeriod).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return task.IsCompleted;
     }
 

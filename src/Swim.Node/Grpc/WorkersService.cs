@@ -1,6 +1,5 @@
 using Grpc.Core;
-using Swim.Core.Execution.Workers;
-using Swim.Core.Pools;
+using Swim.Core.Scheduling;
 using Swim.Node.Calls;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;

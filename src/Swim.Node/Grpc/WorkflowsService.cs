@@ -3,11 +3,8 @@ using System.Text;
 using Grpc.Core;
 using Swim.Client.Keys;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
 using Swim.Node.Calls;
 using Swim.Node.Hosting;
 using Swim.Node.Http;
@@ -473,7 +470,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
 
     private static long DeadlineOf(SignalWorkflowRequest request) => request switch
     {
-        { DeadlineUnixMs: < 0 or > Core.Contract.Journals.DecisionCommand.DeadlineMsMax } => throw ApiErrors.Invalid(
+        { DeadlineUnixMs: < 0 or > Core.Contract.DecisionCommand.DeadlineMsMax } => throw ApiErrors.Invalid(
             $"deadline_unix_ms {request.DeadlineUnixMs} is out of range. Give milliseconds since 1970, or 0 for no deadline."),
         { DeadlineUnixMs: > 0, WaitMs: 0 } => throw ApiErrors.Invalid("Only a request can have a deadline. Set wait_ms too."),
         _ => request.DeadlineUnixMs,

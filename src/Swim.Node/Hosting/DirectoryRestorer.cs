@@ -1,9 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
-using Swim.Core.Backups;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Platform;

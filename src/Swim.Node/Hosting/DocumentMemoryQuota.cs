@@ -1,7 +1,7 @@
 using System.Text;
 using Swim.Client.Buffers;
-using Swim.Core.Cells;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
 namespace Swim.Node.Hosting;
 

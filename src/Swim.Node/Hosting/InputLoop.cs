@@ -2,7 +2,7 @@ using Swim.Client;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Platform;
 
 namespace Swim.Node.Hosting;

@@ -1,7 +1,6 @@
 using Swim.Client.Buffers;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
+using Swim.Core.State;
 
 namespace Swim.Node.Hosting;
 

@@ -1,5 +1,5 @@
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Node.Observability;
 using Swim.Node.Transport;

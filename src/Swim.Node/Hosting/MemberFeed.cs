@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 
@@ -21,7 +21,7 @@ internal sealed record NodeIdentity(NodeId Id, ulong Epoch, bool WasMember, IRea
     /// <summary>The files in a data directory that don't belong to the write-ahead log.</summary>
     public static IReadOnlyCollection<string> Files { get; } =
         [IdentityFile, MembersFile, Stalls.IncidentStore.FileName, DirectoryFence.OwnerFile, "lock", "address",
-            Core.Planning.Limits.RateStarts.RateStartFile.Name, .. new SecurityFiles("").Names];
+            Core.Scheduling.RateStartFile.Name, .. new SecurityFiles("").Names];
 
     /// <summary>Returns true for the name of a file that <see cref="Open"/> writes.</summary>
     public static bool IsIdentityFile(string name) => name == IdentityFile || name == AtomicFile.TemporaryOf(IdentityFile);

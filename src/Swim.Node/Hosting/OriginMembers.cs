@@ -1,6 +1,6 @@
 using Swim.Core.Membership;
 using Swim.Core.Replication;
-using Swim.Core.Storage;
+using Swim.Core.State;
 
 namespace Swim.Node.Hosting;
 

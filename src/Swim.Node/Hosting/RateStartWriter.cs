@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using Swim.Core.Planning.Limits.RateStarts;
-using Swim.Core.Storage;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Node.Observability;
 
 namespace Swim.Node.Hosting;

@@ -1,18 +1,13 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
-using Swim.Core.Execution;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
-using Swim.Core.Planning.Limits.RateStarts;
-using Swim.Core.Pools;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Storage;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Observability;
@@ -322,7 +317,7 @@ internal sealed class StateLoop : IDisposable
     /// Runs a callback against the current ring and the replica core on the loop's thread. Returns null before the node has a ring, and
     /// if the loop has stopped.
     /// </summary>
-    public Task<T?> InspectRingAsync<T>(Func<Placement, ReplicaCore, T> inspect) where T : class =>
+    public Task<T?> InspectRingAsync<T>(Func<PlacementView, ReplicaCore, T> inspect) where T : class =>
         _loop.CallAsync(_ => _replica.Placement is { } placement ? inspect(placement, _replica) : null);
 
     public void Start(DiskWriter disk, PeerStreams peers)

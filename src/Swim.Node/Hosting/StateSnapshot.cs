@@ -1,9 +1,9 @@
 using System.Collections.Frozen;
 using Swim.Core.Api;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Execution;
+using Swim.Core.Contract;
 using Swim.Core.Kernel;
-using Swim.Core.Sealing;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Node.Disk;
 
 namespace Swim.Node.Hosting;

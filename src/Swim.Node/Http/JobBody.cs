@@ -1,7 +1,7 @@
 using System.Text;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Swim.Node.Calls;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;

@@ -5,7 +5,7 @@ using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Swim.Node.Calls;
 using Swim.Node.Documents;
 

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Swim.Node.Calls;
 using Swim.Node.Configuration;
 

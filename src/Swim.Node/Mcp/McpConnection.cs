@@ -1,6 +1,6 @@
 using ModelContextProtocol.Client;
 using ModelContextProtocol.Protocol;
-using Swim.Core.Pools.Files;
+using Swim.Core.Scheduling;
 using Swim.Node.Observability;
 using Swim.Node.Platform;
 using Swim.Node.Transport;

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using ModelContextProtocol;
 using Swim.Client.Handlers;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Swim.Node.Transport;
 
 namespace Swim.Node.Mcp;

@@ -1,8 +1,7 @@
 using System.Net;
 using Swim.Client.Handlers;
 using Swim.Core.Contract;
-using Swim.Core.Pools.Elastic;
-using Swim.Core.Pools.Files;
+using Swim.Core.Scheduling;
 using Swim.Node.Observability;
 using Swim.Node.Serving;
 

@@ -4,8 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using ModelContextProtocol;
 using Swim.Client.Handlers;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 
 namespace Swim.Node.Mcp;
 

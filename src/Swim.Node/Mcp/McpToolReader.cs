@@ -4,8 +4,8 @@ using System.Text.Json.Nodes;
 using ModelContextProtocol;
 using ModelContextProtocol.Protocol;
 using Swim.Client.Handlers;
-using Swim.Core.Pools.Files;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Scheduling;
+using Swim.Core.Workflows;
 
 namespace Swim.Node.Mcp;
 

@@ -4,7 +4,7 @@ using System.Threading.Channels;
 using ModelContextProtocol;
 using ModelContextProtocol.Client;
 using ModelContextProtocol.Protocol;
-using Swim.Core.Pools.Elastic;
+using Swim.Core.Scheduling;
 
 namespace Swim.Node.Mcp;
 

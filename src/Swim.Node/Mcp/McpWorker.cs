@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Client.Handlers;
-using Swim.Core.Execution.Workers;
+using Swim.Core.Scheduling;
 using Swim.Node.Grpc;
 using Swim.Node.Serving;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Swim.Core.Storage;
+using Swim.Core.State;
 
 namespace Swim.Node.Observability;
 
@@ -75,8 +75,8 @@ internal sealed class LogMetrics
     /// </summary>
     public void CheckpointStep(CheckpointStep step)
     {
-        if (step == Swim.Core.Storage.CheckpointStep.Completed) _checkpoints.Add(1, Completed);
-        if (step == Swim.Core.Storage.CheckpointStep.GivenUp) _checkpoints.Add(1, GivenUp);
+        if (step == Swim.Core.State.CheckpointStep.Completed) _checkpoints.Add(1, Completed);
+        if (step == Swim.Core.State.CheckpointStep.GivenUp) _checkpoints.Add(1, GivenUp);
     }
 
     /// <summary>Records how many buckets of the checkpoint, and how many ranges of the log, were unreadable at startup.</summary>

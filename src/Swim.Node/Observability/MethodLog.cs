@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 
 namespace Swim.Node.Observability;
 

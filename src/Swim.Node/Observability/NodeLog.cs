@@ -1,15 +1,10 @@
 using Microsoft.Extensions.Logging;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Collection;
-using Swim.Core.Replication.Handoff;
-using Swim.Core.Replication.Repair;
-using Swim.Core.Replication.Writers;
+using Swim.Core.State;
 using Swim.Node.Encryption;
 
 namespace Swim.Node.Observability;
@@ -82,7 +77,7 @@ internal sealed partial class NodeLog(ILogger logger)
             case RollbackBegun m: Work.RollsBack(m.Workflow, m.Element.Length == 0 ? "its effects" : m.Element); break;
             case UndoEnded { Code: "" } m: Work.Undone(m.Workflow, m.Task); break;
             case UndoEnded m: Work.UndoFailed(m.Workflow, m.Task, m.Code); break;
-            case AttemptFailed or StageEnded or Core.Execution.Workers.WorkerAttemptEnded: break;
+            case AttemptFailed or StageEnded or Core.Scheduling.WorkerAttemptEnded: break;
             case KeyYielded m: Work.Yielded(m.Workflow, m.Holder); break;
             case KeyUnconfirmed m: Work.KeyUnconfirmed(m.Workflow); break;
             case DecidedAlone m: Work.DecidedAlone(m.Workflow); break;

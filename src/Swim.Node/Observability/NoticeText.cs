@@ -1,7 +1,7 @@
 using System.Globalization;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 
 namespace Swim.Node.Observability;
 

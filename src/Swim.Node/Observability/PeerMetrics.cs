@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using Swim.Core.Contract;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Repair;
 
 namespace Swim.Node.Observability;
 

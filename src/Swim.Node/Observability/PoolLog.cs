@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Swim.Client.Handlers;
 using Swim.Core.Contract;
-using Swim.Core.Pools.Elastic;
+using Swim.Core.Scheduling;
 
 namespace Swim.Node.Observability;
 

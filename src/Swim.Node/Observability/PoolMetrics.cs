@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Swim.Core.Contract;
-using Swim.Core.Pools.Elastic;
+using Swim.Core.Scheduling;
 
 namespace Swim.Node.Observability;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Scheduling;
+using Swim.Core.Workflows;
 
 namespace Swim.Node.Observability;
 

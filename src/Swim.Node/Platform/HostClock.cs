@@ -1,5 +1,5 @@
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
 namespace Swim.Node.Platform;
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Win32.SafeHandles;
-using Swim.Core.Storage;
+using Swim.Core.State;
 
 namespace Swim.Node.Platform;
 

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
-using Swim.Core.Storage;
+using Swim.Core.State;
 
 namespace Swim.Node.Platform;
 

@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Win32.SafeHandles;
-using Swim.Core.Storage;
+using Swim.Core.State;
 
 namespace Swim.Node.Platform;
 

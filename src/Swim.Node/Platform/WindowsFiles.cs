@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
-using Swim.Core.Storage;
+using Swim.Core.State;
 
 namespace Swim.Node.Platform;
 

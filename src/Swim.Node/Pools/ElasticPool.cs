@@ -1,7 +1,5 @@
 using Swim.Client.Handlers;
-using Swim.Core.Execution.Workers;
-using Swim.Core.Pools.Elastic;
-using Swim.Core.Pools.Files;
+using Swim.Core.Scheduling;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
 using Swim.Node.Observability;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using NodaTime;
 using NodaTime.TimeZones;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 
 namespace Swim.Node.Schedules;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
-using Swim.Core.Pools;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Scheduling;
+using Swim.Core.Workflows;
 
 namespace Swim.Node.Schemas;
 

@@ -2,8 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 
 namespace Swim.Node.Schemas;
 

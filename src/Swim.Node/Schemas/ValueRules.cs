@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 
 namespace Swim.Node.Schemas;
 

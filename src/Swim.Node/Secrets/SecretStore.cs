@@ -1,7 +1,7 @@
 using System.Text;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Swim.Node.Documents;
 using Swim.Node.Platform;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
+using Swim.Core.Scheduling;
 
 namespace Swim.Node.Secrets;
 

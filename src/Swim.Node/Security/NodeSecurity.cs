@@ -119,7 +119,7 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters co
             if (_writtenTextByPath.GetValueOrDefault(path) != text) PrivateFile.Replace(path, text);
             _writtenTextByPath[path] = text;
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or Swim.Core.Storage.DiskException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or Swim.Core.State.DiskException)
         {
             log.NotWritten(path, failure);
         }

@@ -1,5 +1,5 @@
 using System.Text;
-using Swim.Core.Workflows.Sharing;
+using Swim.Core.Workflows;
 using Swim.Node.Documents;
 
 namespace Swim.Node.Serving;

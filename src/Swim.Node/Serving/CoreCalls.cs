@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Node.Calls;
 using Swim.Node.Hosting;
 using Swim.Node.Hosting.Discovery;

@@ -1,13 +1,9 @@
 using System.Text;
 using Grpc.Core;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 using Swim.Node.Calls;
 using Kind = Swim.V1.DecisionCommand.Types.Kind;
 

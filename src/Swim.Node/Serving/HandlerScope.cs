@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Swim.Client.Syntax;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Node.Security.Access;
 
 namespace Swim.Node.Serving;

@@ -1,8 +1,8 @@
 using Grpc.Core;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
 using Swim.Node.Security.Access;

@@ -2,8 +2,6 @@ using System.Text;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 using Swim.Node.Calls;
 using Swim.Node.Security.Access;
 using Swim.V1;

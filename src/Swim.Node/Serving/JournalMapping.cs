@@ -1,5 +1,5 @@
 using System.Text;
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 
 namespace Swim.Node.Serving;
 

@@ -1,7 +1,6 @@
 using Google.Protobuf;
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 using Swim.Node.Calls;
 
 namespace Swim.Node.Serving;

@@ -1,9 +1,6 @@
 using System.Collections.Concurrent;
-using Swim.Core.Planning.Claims;
+using Swim.Core.Scheduling;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Reading;
-using Swim.Core.Workflows.Sharing;
 
 namespace Swim.Node.Serving;
 
@@ -114,7 +111,7 @@ internal sealed class ParsedDocumentCache
 /// The snapshots of members and workers against which a document is validated. Each snapshot is replaced whenever it changes, so they can
 /// be compared by reference.
 /// </summary>
-internal readonly record struct ClusterSnapshot(Core.Membership.MembersSnapshot Members, Core.Pools.PoolDirectory Pools)
+internal readonly record struct ClusterSnapshot(Core.Membership.MembersSnapshot Members, Core.Scheduling.PoolDirectory Pools)
 {
     public bool IsSameAs(ClusterSnapshot other) => ReferenceEquals(Members, other.Members) && ReferenceEquals(Pools, other.Pools);
 }

@@ -1,9 +1,7 @@
 using Grpc.Core;
 using Swim.Core.Membership;
-using Swim.Core.Pools;
+using Swim.Core.Scheduling;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 using Swim.Node.Documents;
 using Swim.Node.Schemas;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Grpc.Core;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Swim.Node.Calls;
 using Swim.Node.Security.Access;
 

@@ -1,10 +1,9 @@
 using Grpc.Core;
 using Swim.Core.Api;
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 using Swim.Node.Security.Access;
 
 namespace Swim.Node.Serving;

@@ -1,8 +1,7 @@
 using System.Text;
 using Grpc.Core;
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Reading;
 using Swim.Node.Calls;
 
 namespace Swim.Node.Serving;

@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Node.Security.Access;
 using Kind = Swim.V1.DecisionCommand.Types.Kind;
 

@@ -2,9 +2,6 @@ using Grpc.Core;
 using Swim.Client.Jobs;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Reading;
-using Swim.Core.Workflows.Sharing;
 using Swim.Node.Calls;
 using Swim.Node.Hosting;
 using Swim.Node.Security.Access;
@@ -267,7 +264,7 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
 
     private ValueTask<IDisposable> ReserveAsync(long bytes, CancellationToken cancel) =>
         node.DocumentMemory.FindTooLargeReason(bytes) is { } reason
-        ? throw ApiErrors.Of(StatusCode.ResourceExhausted, Core.Cells.MemoryShares.NotEnough, reason)
+        ? throw ApiErrors.Of(StatusCode.ResourceExhausted, Core.State.MemoryShares.NotEnough, reason)
         : node.DocumentMemory.ReserveAsync(bytes, cancel);
 
     private static RpcException ToApiError(IReadOnlyList<DocumentError> errors)

@@ -13,7 +13,7 @@ internal sealed class NodeDrain(NodeParts node)
     private static readonly TimeSpan SnapshotTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan HandOverTime = TimeSpan.FromMilliseconds(300);
 
-    /// <inheritdoc cref="Core.Execution.SchedulerCore.OnStopSignal"/>
+    /// <inheritdoc cref="Core.Scheduling.SchedulerCore.OnStopSignal"/>
     public void OnStopSignal() => _ = node.State.InspectSchedulerAsync(static scheduler =>
     {
         scheduler.OnStopSignal();

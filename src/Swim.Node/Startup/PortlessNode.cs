@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
 

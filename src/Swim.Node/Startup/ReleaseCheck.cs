@@ -1,8 +1,7 @@
-using Swim.Core.Primitives;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swim.Core.Cells;
 using Swim.Core.Membership;
-using Swim.Core.Storage;
+using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;

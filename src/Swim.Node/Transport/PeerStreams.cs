@@ -5,7 +5,7 @@ using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
+using Swim.Core.Replication;
 using Swim.Node.Observability;
 using Swim.V1;
 

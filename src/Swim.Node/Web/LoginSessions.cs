@@ -1,6 +1,6 @@
 using Swim.Client.Security;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.State;
 using Swim.Node.Serving;
 
 namespace Swim.Node.Web;

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
-using Swim.Core.Pools.Files;
+using Swim.Core.Scheduling;
 using Swim.Node.Platform;
 
 namespace Swim.Node.Workers;

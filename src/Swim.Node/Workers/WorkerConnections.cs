@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Swim.Client;
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
+using Swim.Core.Scheduling;
 using Swim.Node.Secrets;
 
 namespace Swim.Node.Workers;

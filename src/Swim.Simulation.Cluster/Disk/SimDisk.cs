@@ -1,6 +1,5 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.State;
 
 namespace Swim.Simulation.Disk;
 
@@ -10,8 +9,7 @@ namespace Swim.Simulation.Disk;
 /// <para>Unlike on some real disks, directory changes survive in order, as with a journaling file system, and synced data is never
 /// corrupted spontaneously. As on Windows, an open file can't be renamed, replaced or deleted.</para>
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SimDisk : IDisk
+internal sealed class SimDisk : IDisk
 {
     private readonly SortedDictionary<string, SimFileContent> _files = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, SimFileContent> _durableFiles = new(StringComparer.Ordinal);
@@ -213,5 +211,4 @@ public sealed class SimDisk : IDisk
 /// <summary>
 /// The exception that a <c>SimDisk</c> throws while its power is off. The caller must then crash the node that used the disk.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PowerFailedException() : Exception("The power failed.");
+internal sealed class PowerFailedException() : Exception("The power failed.");

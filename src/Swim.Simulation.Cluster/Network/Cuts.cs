@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Swim.Simulation.Network;
 
 /// <summary>
 /// Tracks which links of the simulated network are cut, to simulate partitions. Each direction is separate. Overlapping cuts are counted,
 /// so a link works again only when all its cuts have been repaired.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Cuts(int nodes)
+internal sealed class Cuts(int nodes)
 {
     private readonly int[] _cutCounts = new int[nodes * nodes];
 
@@ -18,7 +15,7 @@ public sealed class Cuts(int nodes)
     public void Cut(IReadOnlyList<int> from, IReadOnlyList<int> to) => Change(from, to, 1);
 
     /// <summary>Repairs one earlier <see cref="Cut"/> with the same arguments.</summary>
-    public void Mend(IReadOnlyList<int> from, IReadOnlyList<int> to) => Change(from, to, -1);
+    public void Heal(IReadOnlyList<int> from, IReadOnlyList<int> to) => Change(from, to, -1);
 
     /// <summary>Repairs all links.</summary>
     public void Clear() => Array.Clear(_cutCounts);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Simulation.Network;
@@ -14,8 +13,7 @@ namespace Swim.Simulation.Network;
 /// <param name="DelayMin">The minimum delay.</param>
 /// <param name="DelayMax">The maximum delay. Delays are uniformly distributed, which also reorders packets.</param>
 /// <param name="LateMax">The maximum extra delay of a late packet.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LinkConditions(
+internal readonly record struct LinkConditions(
     int LostPerMille, int DoubledPerMille, int LatePerMille, TimeSpan DelayMin, TimeSpan DelayMax, TimeSpan LateMax)
 {
     /// <summary>A healthy network within one data center, with a delay of 0.2 to 1 ms and no loss.</summary>
@@ -30,8 +28,7 @@ public readonly record struct LinkConditions(
 }
 
 /// <summary>Specifies how the simulated streams between nodes behave when the network fails.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum StreamManner : byte
+internal enum StreamManner : byte
 {
     /// <summary>Like TCP with short timeouts. Frames arrive in order, and a cut loses the frames in flight.</summary>
     Breaks,

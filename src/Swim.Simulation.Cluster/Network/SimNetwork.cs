@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Simulation.Time;
@@ -9,8 +8,7 @@ namespace Swim.Simulation.Network;
 /// The network between simulated nodes. It carries only bytes, and uses its own random number generator to delay, drop and duplicate them.
 /// A sender isn't told about a loss, except that a call, such as a push-pull, fails.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SimNetwork
+internal sealed class SimNetwork
 {
     // A call over a cut link fails only after this timeout. A call to a running machine without the process fails at once.
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
@@ -198,8 +196,7 @@ public sealed class SimNetwork
 }
 
 /// <summary>The traffic statistics of a <c>SimNetwork</c>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NetworkCounters
+internal sealed class NetworkCounters
 {
     /// <summary>The number of UDP packets sent.</summary>
     public long Datagrams { get; set; }

@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using MessagePack;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Sealing;
+using Swim.Core.State;
 
 namespace Swim.Simulation.Nodes;
 

@@ -1,7 +1,6 @@
-using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Packs;
-using Swim.Core.Sealing;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Simulation.Disk;
 using Swim.Simulation.Time;
 

@@ -1,7 +1,7 @@
-using Swim.Core.Execution;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
 
 namespace Swim.Simulation.Nodes;
 
@@ -25,7 +25,7 @@ internal static class KernelFactory
         WritersLimit = world.WritersLimit,
         Level = setup.Meta.Level,
         LevelRaising = setup.LevelRaising,
-        HastensSettling = setup.InitialMembers > 0,
+        SettlesEarly = setup.InitialMembers > 0,
     };
 
     /// <summary>Creates the core that manages the node's slots and runs attempts.</summary>

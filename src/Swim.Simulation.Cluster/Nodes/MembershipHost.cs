@@ -1,8 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 using Swim.Simulation.Network;
 using Swim.Simulation.Time;
@@ -44,7 +43,7 @@ internal sealed class MembershipHost
         (_setup, _life, _clock, _world, _disk) = (setup, life, clock, world, disk);
         Epoch = ReadEpoch() + 1;
         WriteEpoch(Epoch);
-        _stateSince = QuarantinedLog.Prepare(disk, Epoch, [EpochFile, KnownFile, Core.Planning.Limits.RateStarts.RateStartFile.Name]);
+        _stateSince = QuarantinedLog.Prepare(disk, Epoch, [EpochFile, KnownFile, Core.Scheduling.RateStartFile.Name]);
         if (_stateSince == Epoch) world.Observers.OnLogQuarantined(setup.Index);
         var saved = ReadSetup();
         _hasData = saved.WasMember && _stateSince != Epoch;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
 
 namespace Swim.Simulation.Nodes;
@@ -7,8 +6,7 @@ namespace Swim.Simulation.Nodes;
 /// Counts the notices (diagnostic events) that the nodes of a simulated cluster report, by type. Scenarios use the counts to check that
 /// something has happened.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NoticeCounts
+internal sealed class NoticeCounts
 {
     private readonly SortedDictionary<string, long> _counts = new(StringComparer.Ordinal);
     private readonly List<long> _slotWaitsMs = [];

@@ -1,8 +1,8 @@
 using System.Text;
 using Swim.Core.Api;
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Kernel;
+using Swim.Core.Scheduling;
 using Swim.Simulation.Time;
 
 namespace Swim.Simulation.Nodes;

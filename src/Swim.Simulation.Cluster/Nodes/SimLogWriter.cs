@@ -1,7 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Simulation.Disk;
 using Swim.Simulation.Time;
 

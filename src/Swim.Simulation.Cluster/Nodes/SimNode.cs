@@ -1,12 +1,10 @@
-using System.ComponentModel;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
-using Swim.Core.Execution;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Storage;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Simulation.Disk;
 using Swim.Simulation.Network;
 using Swim.Simulation.Time;
@@ -17,8 +15,7 @@ namespace Swim.Simulation.Nodes;
 /// A simulated machine, with a disk and clocks that persist, and a node process that can be started, paused and crashed. Scenarios use it
 /// to inject faults, send commands and inspect the node's state.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SimNode : IReceiver
+internal sealed class SimNode : IReceiver
 {
     private readonly SimDisk _disk = new();
     private readonly ArchiveCopies _archiveCopies = new();

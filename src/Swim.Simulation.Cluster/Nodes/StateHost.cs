@@ -1,14 +1,10 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
-using Swim.Core.Execution;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
-using Swim.Core.Planning.Limits.RateStarts;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Storage;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Simulation.Disk;
 using Swim.Simulation.Time;
 

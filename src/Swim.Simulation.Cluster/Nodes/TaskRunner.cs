@@ -1,8 +1,7 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Swim.Simulation.Time;
 
 namespace Swim.Simulation.Nodes;

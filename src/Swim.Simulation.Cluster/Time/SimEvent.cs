@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Swim.Simulation.Time;
 
 /// <summary>The kind of an event in a simulated run. It is included in the trace hash.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum EventKind : byte
+internal enum EventKind : byte
 {
     /// <summary>A UDP packet arrives.</summary>
     Datagram = 1,

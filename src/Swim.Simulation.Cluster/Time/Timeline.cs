@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Swim.Simulation.Time;
 
 /// <summary>
 /// The virtual clock and event queue of a discrete-event simulation. Events run in order of their due time, and then in the order in which
 /// they were scheduled. No real clock is read, so a run depends only on what is scheduled.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Timeline
+internal sealed class Timeline
 {
     private readonly PriorityQueue<SimEvent, (long Due, long Sequence)> _events = new(new ByDueThenSequence());
     private long _sequence;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Globalization;
 using Swim.Core.Primitives;
 
@@ -9,8 +8,7 @@ namespace Swim.Simulation.Time;
 /// A running hash over all events of a simulated run. Two runs with the same hash did the same things at the same times, which tests use to
 /// check determinism and that a refactoring preserves behavior.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TraceHash
+internal sealed class TraceHash
 {
     private ulong _hash;
 

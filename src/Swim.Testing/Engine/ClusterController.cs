@@ -2,11 +2,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Swim.Client;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Membership;
-using Swim.Core.Planning;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Node.Configuration;
 using Swim.Node.Observability;
 using Swim.Simulation;
@@ -112,8 +110,8 @@ internal sealed class ClusterController
         if (time is null) return;
         ScheduleRecovery(time.Value, () =>
         {
-            cuts.Mend(side, others);
-            cuts.Mend(others, side);
+            cuts.Heal(side, others);
+            cuts.Heal(others, side);
         });
     }
 

@@ -1,6 +1,5 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation;
 using CommandKind = Swim.V1.DecisionCommand.Types.Kind;
 using InputKind = Swim.V1.DecisionInput.Types.Kind;

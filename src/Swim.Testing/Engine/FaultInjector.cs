@@ -1,5 +1,5 @@
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.V1;
 
 namespace Swim.Testing.Engine;

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Swim.Client.Handlers;
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Node.Grpc;
 using Swim.Node.Secrets;
 using Swim.Node.Serving;

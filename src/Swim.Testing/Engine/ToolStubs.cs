@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Client;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 
 namespace Swim.Testing.Engine;
 

@@ -1,8 +1,5 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions;
 
 namespace Swim.Testing.Replay;
 

@@ -7,7 +7,7 @@ using Swim.Client.Workflows.Replay;
 using Swim.V1;
 using CommandKind = Swim.V1.DecisionCommand.Types.Kind;
 using InputKind = Swim.V1.DecisionInput.Types.Kind;
-using StepArgumentJson = Swim.Core.Runs.Journals.StepArgumentJson;
+using StepArgumentJson = Swim.Core.Workflows.StepArgumentJson;
 using WorkerTool = Swim.Client.Syntax.WorkerTool;
 
 namespace Swim.Testing.Replay;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Options;
 using Swim.Cluster.Tests;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Swim.Cluster.Tests;
 using Swim.Cluster.Tests.OwnCode;
-using Swim.Core.Backups;
+using Swim.Core.State;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
 

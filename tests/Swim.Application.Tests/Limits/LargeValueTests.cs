@@ -7,7 +7,7 @@ using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Client.Handlers;
 using Swim.Client.Values;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 
 namespace Swim.Application.Tests.Limits;
 

@@ -3,7 +3,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Hosting;
 using Swim.Cluster.Tests;
 using Swim.Cluster.Tests.OwnCode;
-using Swim.Core.Backups;
+using Swim.Core.State;
 using Swim.EntityFrameworkCore;
 using Swim.Node;
 using Swim.Node.Configuration;

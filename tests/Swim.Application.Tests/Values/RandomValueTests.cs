@@ -3,7 +3,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Application.Tests.Outbox;
 using Swim.Client.Values;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Xunit.Abstractions;
 
 namespace Swim.Application.Tests.Values;

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using Swim.Cli;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node;
 using Swim.Node.Configuration;
 using Swim.V1;

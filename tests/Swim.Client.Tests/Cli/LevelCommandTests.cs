@@ -1,6 +1,6 @@
-using Swim.Core.Primitives;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Node;
 using Swim.Node.Configuration;

@@ -1,11 +1,10 @@
 using System.Collections.Immutable;
 using Swim.Core.Contract;
-using Swim.Core.Execution;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
 using Swim.Core.Workflows;
 using Xunit;
 

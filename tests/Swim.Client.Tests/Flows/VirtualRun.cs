@@ -6,7 +6,6 @@ using Swim.Client.Values;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Swim.Node.Documents;
 using Xunit;
 

@@ -3,9 +3,9 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
 using Swim.Client.Handlers;
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Scheduling;
+using Swim.Core.Workflows;
 
 namespace Swim.Client.Tests.Flows;
 

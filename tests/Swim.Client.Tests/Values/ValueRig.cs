@@ -1,7 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Swim.Client.Handlers;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Client.Tests.Values;

@@ -1,7 +1,7 @@
 using MessagePack;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Tests.Kernel;
 using Swim.Core.Workflows;
 using Xunit;

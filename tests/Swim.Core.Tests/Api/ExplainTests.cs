@@ -1,5 +1,5 @@
 using Swim.Core.Contract;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Tests.Kernel;
 using Xunit;

@@ -2,7 +2,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Api;

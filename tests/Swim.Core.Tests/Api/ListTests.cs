@@ -1,6 +1,6 @@
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Tests.Kernel;
 using Xunit;
 

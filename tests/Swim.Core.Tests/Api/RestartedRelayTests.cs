@@ -1,10 +1,10 @@
 using Swim.Core.Api;
 using Swim.Core.Contract;
-using Swim.Core.Execution;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
 using Xunit;
 
 namespace Swim.Core.Tests.Api;

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Core.Api;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Xunit;
 
 namespace Swim.Core.Tests.Api;

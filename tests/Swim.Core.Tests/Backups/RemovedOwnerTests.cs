@@ -1,5 +1,5 @@
-using Swim.Core.Backups;
 using Swim.Core.Contract;
+using Swim.Core.State;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
 using Xunit;

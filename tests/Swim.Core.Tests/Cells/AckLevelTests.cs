@@ -1,8 +1,7 @@
 using Swim.Core.Contract;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Repair;
-using Swim.Core.Ring;
 using Swim.Core.Tests.Kernel;
 using Xunit;
 

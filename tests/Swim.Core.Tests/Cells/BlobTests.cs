@@ -1,7 +1,7 @@
 using System.Buffers;
 using MessagePack;
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Cells;

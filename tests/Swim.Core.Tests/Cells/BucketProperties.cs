@@ -1,8 +1,6 @@
 using FsCheck.Xunit;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Tests.Crdt;
 using Xunit;
 
@@ -12,7 +10,7 @@ namespace Swim.Core.Tests.Cells;
 [Properties(Arbitrary = [typeof(Histories)], MaxTest = 200, EndSize = 60, QuietOnSuccess = true)]
 [Trait("Speed", "Slow")]
 [Trait("Kind", "Law")]
-public sealed class BucketProperties() : LatticeLaws<IReadOnlyList<Cell>>(CellLattice.Of(Write))
+public sealed class BucketProperties() : LatticeLaws(CellLattice.Of(Write).Untyped())
 {
     [Property]
     public bool Digest_and_number_are_those_of_the_cells_that_are_left(History history)

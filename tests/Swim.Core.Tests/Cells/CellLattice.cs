@@ -1,8 +1,6 @@
 using MessagePack;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Tests.Crdt;
 
 namespace Swim.Core.Tests.Cells;

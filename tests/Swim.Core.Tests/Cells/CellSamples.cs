@@ -1,8 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
 namespace Swim.Core.Tests.Cells;
 
@@ -42,7 +40,7 @@ internal static class CellSamples
 
     private static Cell Status(TaskState state, TaskStatusDetail detail) =>
         Of(CellKind.Status, new Subkey(3),
-            CellPayloads.Encode(new Swim.Core.Crdt.TaskStatus(1, state, 2, new HlcTimestamp(1_000), Node, detail)));
+            CellPayloads.Encode(new Swim.Core.State.TaskStatus(1, state, 2, new HlcTimestamp(1_000), Node, detail)));
 
     private static Cell Of(CellKind kind, Subkey subkey, byte[] payload) =>
         new(new CellKey(Workflow, kind, subkey), new HlcTimestamp(1_000), Node, new Dot(5, 6), payload);

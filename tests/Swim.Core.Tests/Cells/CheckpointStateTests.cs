@@ -1,14 +1,11 @@
 using System.Collections.Immutable;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Execution;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Storage;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Core.Tests.Kernel;
 using Swim.Core.Tests.Storage;
 using Xunit;

@@ -1,9 +1,8 @@
-using Swim.Core.Primitives;
 using System.Text;
 using System.Text.Json;
-using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Xunit;
 
 namespace Swim.Core.Tests.Cells;

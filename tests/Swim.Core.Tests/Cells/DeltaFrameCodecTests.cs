@@ -1,11 +1,9 @@
 using MessagePack;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Tests.Crdt;
 using Xunit;
-using TaskStatus = Swim.Core.Crdt.TaskStatus;
+using TaskStatus = Swim.Core.State.TaskStatus;
 
 namespace Swim.Core.Tests.Cells;
 

@@ -1,5 +1,5 @@
 using FsCheck.Xunit;
-using Swim.Core.Cells;
+using Swim.Core.State;
 using Swim.Core.Tests.Crdt;
 using Xunit;
 
@@ -8,7 +8,7 @@ namespace Swim.Core.Tests.Cells;
 [Properties(Arbitrary = [typeof(Histories)], MaxTest = 200, EndSize = 60, QuietOnSuccess = true)]
 [Trait("Speed", "Slow")]
 [Trait("Kind", "Law")]
-public sealed class GSetProperties() : LatticeLaws<IReadOnlyList<Cell>>(CellLattice.Of(Write))
+public sealed class GSetProperties() : LatticeLaws(CellLattice.Of(Write).Untyped())
 {
     [Property]
     public bool It_has_each_element_that_was_added_once(History history)

@@ -1,9 +1,7 @@
 using System.Text;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Tests.Kernel;
 using Swim.Core.Tests.Replication.Repair;
 using Xunit;

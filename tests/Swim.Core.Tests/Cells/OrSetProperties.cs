@@ -1,6 +1,6 @@
 using FsCheck.Xunit;
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Tests.Crdt;
 using Xunit;
 
@@ -10,7 +10,7 @@ namespace Swim.Core.Tests.Cells;
 [Properties(Arbitrary = [typeof(Histories)], MaxTest = 60, EndSize = 120, QuietOnSuccess = true)]
 [Trait("Speed", "Slow")]
 [Trait("Kind", "Law")]
-public sealed class OrSetProperties() : LatticeLaws<IReadOnlyList<Cell>>(CellLattice.Of(Write))
+public sealed class OrSetProperties() : LatticeLaws(CellLattice.Of(Write).Untyped())
 {
     [Property]
     public bool The_tags_that_rank_first_stay(History history)

@@ -1,4 +1,4 @@
-using Swim.Core.Cells;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Cells;

@@ -1,6 +1,5 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Cells;

@@ -1,8 +1,6 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Writers;
+using Swim.Core.State;
 using Swim.Core.Tests.Replication.Writers;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using FsCheck.Xunit;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Clocks;
@@ -37,7 +37,7 @@ public sealed class HybridLogicalClockTests
     [InlineData(501, SkewVerdict.Hold)]
     [InlineData(10_000, SkewVerdict.Hold)]
     [InlineData(10_001, SkewVerdict.Refuse)]
-    public void A_remote_stamp_is_judged_by_how_far_it_is_ahead_only(long aheadMs, SkewVerdict verdict)
+    internal void A_remote_stamp_is_judged_by_how_far_it_is_ahead_only(long aheadMs, SkewVerdict verdict)
     {
         var clock = new HybridLogicalClock();
         Assert.Equal(verdict, clock.Witness(At(StartMs), HlcTimestamp.From(StartMs + aheadMs, 0)));

@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Tests.Operations;
-using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Control;

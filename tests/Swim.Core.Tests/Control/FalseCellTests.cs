@@ -1,12 +1,10 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
-using Swim.Core.Runs.Control;
+using Swim.Core.Replication;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Xunit;
-using TaskStatus = Swim.Core.Crdt.TaskStatus;
+using TaskStatus = Swim.Core.State.TaskStatus;
 
 namespace Swim.Core.Tests.Control;
 
@@ -105,7 +103,7 @@ public sealed class FalseCellTests
     [InlineData("foreach:[1], after(9000, 1)", 1, TaskState.Running, 1, -1)]
     [InlineData("after(9000, 1)", 1, TaskState.Running, 1, 0)]
     [Trait("Speed", "Long")]
-    public void A_task_with_an_impossible_status_is_left_as_it_is(string task, int generation, TaskState state, int attempt, int? round)
+    internal void A_task_with_an_impossible_status_is_left_as_it_is(string task, int generation, TaskState state, int attempt, int? round)
     {
         _cluster.Submit($"{{tasks:[{{id:t, {task}}}]}}").Pass(500);
         var follows = ControlStatus.Encode(new ChildTarget(default, round ?? 0)) with { StartedUnixMs = 1 };

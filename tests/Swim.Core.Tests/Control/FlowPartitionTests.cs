@@ -12,7 +12,7 @@ public sealed class FlowPartitionTests
     [InlineData("accept", "succeeded succeeded succeeded", FlipAnswer.Accepted)]
     [InlineData("fail", "succeeded succeeded WINNER_CHANGED", FlipAnswer.Failed)]
     [InlineData("rerun", "succeeded succeeded CONDITION", FlipAnswer.Rerun)]
-    public void When_both_branches_ran_the_report_says_so(string policy, string states, FlipAnswer answer)
+    internal void When_both_branches_ran_the_report_says_so(string policy, string states, FlipAnswer answer)
     {
         foreach (var (other, rule) in new[] { ("2", "when:`$OUTPUT[a] == 2`"), (null, "depends_on:[a], run_if:any_failed") })
         {

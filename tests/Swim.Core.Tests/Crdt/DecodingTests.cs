@@ -1,11 +1,9 @@
 using MessagePack;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Xunit;
-using TaskStatus = Swim.Core.Crdt.TaskStatus;
+using TaskStatus = Swim.Core.State.TaskStatus;
 
 namespace Swim.Core.Tests.Crdt;
 
@@ -112,7 +110,7 @@ public sealed class DecodingTests
     [InlineData(CellKind.Duplicate)]
     [InlineData(CellKind.Displaced)]
     [InlineData(CellKind.OutputTail)]
-    public void Changed_payloads_of_cells_are_checked_without_an_exception(CellKind kind)
+    internal void Changed_payloads_of_cells_are_checked_without_an_exception(CellKind kind)
     {
         var sample = kind switch
         {

@@ -1,6 +1,6 @@
 using FsCheck.Xunit;
 using MessagePack;
-using Swim.Core.Crdt;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Crdt;
@@ -8,7 +8,7 @@ namespace Swim.Core.Tests.Crdt;
 [Properties(Arbitrary = [typeof(Histories)], MaxTest = 300, EndSize = 60, QuietOnSuccess = true)]
 [Trait("Speed", "Slow")]
 [Trait("Kind", "Law")]
-public sealed class DotContextLaws() : LatticeLaws<DotContext>(Lattice)
+public sealed class DotContextLaws() : LatticeLaws(Lattice.Untyped())
 {
     private static readonly Lattice<DotContext> Lattice = new(
         () => new DotContext(),

@@ -1,6 +1,6 @@
 using FsCheck.Xunit;
 using MessagePack;
-using Swim.Core.Crdt;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Crdt;

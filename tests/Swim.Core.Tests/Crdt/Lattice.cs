@@ -15,6 +15,15 @@ public sealed record Lattice<T>(
     Func<byte[], T> Decode,
     Func<T, T, bool> Same)
 {
+    /// <summary>Hides the state's type, which may be internal, from the public base class of a test.</summary>
+    public Lattice<object?> Untyped() => new(
+        () => Bottom(),
+        (left, right) => Join((T)left!, (T)right!),
+        (state, step, index) => Mutate((T)state!, step, index),
+        state => Encode((T)state!),
+        bytes => Decode(bytes),
+        (left, right) => Same((T)left!, (T)right!));
+
     /// <summary>Equal to the byte, and the type's own equality says the same.</summary>
     public bool AreEqual(T left, T right)
     {

@@ -1,9 +1,10 @@
 using FsCheck.Xunit;
+using Xunit;
 
 namespace Swim.Core.Tests.Crdt;
 
 /// <summary>The <see cref="Laws"/> as tests of one type; whoever derives names the type, and adds what holds for it alone.</summary>
-public abstract class LatticeLaws<T>(Lattice<T> lattice)
+public abstract class LatticeLaws(Lattice<object?> lattice)
 {
     [Property]
     public bool Merge_is_idempotent(History history) => Laws.MergeIdempotent(lattice, history);

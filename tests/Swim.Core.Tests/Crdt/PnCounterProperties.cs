@@ -1,13 +1,13 @@
 using FsCheck.Xunit;
 using MessagePack;
-using Swim.Core.Crdt;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Crdt;
 
 [Properties(Arbitrary = [typeof(Histories)], MaxTest = 300, EndSize = 60, QuietOnSuccess = true)]
 [Trait("Kind", "Law")]
-public sealed class PnCounterProperties() : LatticeLaws<PnCounter>(Lattice)
+public sealed class PnCounterProperties() : LatticeLaws(Lattice.Untyped())
 {
     private static readonly Lattice<PnCounter> Lattice = new(
         () => new PnCounter(),

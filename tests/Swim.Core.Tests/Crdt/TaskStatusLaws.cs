@@ -1,16 +1,15 @@
 using FsCheck.Xunit;
 using MessagePack;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Xunit;
-using TaskStatus = Swim.Core.Crdt.TaskStatus;
+using TaskStatus = Swim.Core.State.TaskStatus;
 
 namespace Swim.Core.Tests.Crdt;
 
 [Properties(Arbitrary = [typeof(Histories)], MaxTest = 300, EndSize = 60, QuietOnSuccess = true)]
 [Trait("Kind", "Law")]
-public sealed class TaskStatusLaws() : LatticeLaws<TaskStatus?>(Lattice)
+public sealed class TaskStatusLaws() : LatticeLaws(Lattice.Untyped())
 {
     private static readonly TaskState[] Written =
         [TaskState.Claimed, TaskState.Running, TaskState.RetryWait, TaskState.Succeeded, TaskState.Failed, TaskState.Cancelled];

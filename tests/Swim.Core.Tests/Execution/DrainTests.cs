@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
 using Swim.Core.Contract;
-using Swim.Core.Execution;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
-using Swim.Core.Planning;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Core.Tests.Kernel;
 using Xunit;
 
@@ -39,7 +38,7 @@ public sealed class DrainTests
         var scheduler = new SchedulerCore(4);
         var members = new[] { Self, Planner }.ToImmutableSortedDictionary(static id => id, static id => new MemberRecord(
             id, 1, 0, MemberState.Alive, new MemberMeta("n", "h", 1, 2, 3, "", 4)));
-        scheduler.OnPlacement(default, Placement.Build(7, 3, Self, new MembersSnapshot(1, members, 1), null), new Outbox());
+        scheduler.OnPlacement(default, PlacementView.Build(7, 3, Self, new MembersSnapshot(1, members, 1), null), new Outbox());
         var granted = Sent<CreditGrant>(outbox => scheduler.OnMessage(default, Planner, new CreditDemand(1, 1, 3, 0, 0, 0), outbox));
         Assert.Equal((3, false), (granted!.Granted, granted.Recall));
         Assert.True(Sent<CreditGrant>(outbox => scheduler.Drain(true, outbox))!.Recall);

@@ -1,7 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Xunit;
 
 namespace Swim.Core.Tests.Execution;

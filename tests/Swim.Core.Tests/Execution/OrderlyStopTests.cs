@@ -1,8 +1,8 @@
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Xunit;
 
 namespace Swim.Core.Tests.Execution;
@@ -36,7 +36,7 @@ public sealed class OrderlyStopTests
         table.Merge(Record(Self, 1, isDraining: false));
         table.Merge(Record(Other, 4, wasDraining));
         table.Merge(Record(Other, 5, isDraining: false));
-        var placement = Placement.Build(7, 3, Self, table.Snapshot(), null);
+        var placement = PlacementView.Build(7, 3, Self, table.Snapshot(), null);
 
         Assert.Equal([false, wasDraining, false], new ulong[] { 3, 4, 5 }.Select(epoch => placement.WasStopped(Other, epoch)));
     }
@@ -57,7 +57,7 @@ public sealed class OrderlyStopTests
         var second = new MembershipCore(setup with { Epoch = 2, Known = known }, new SwimOptions(), new Prng(2));
         second.Start(now, outbox);
 
-        Assert.Equal(staysDraining, Placement.Build(7, 3, Self, second.Members, null).WasStopped(Self, 1));
+        Assert.Equal(staysDraining, PlacementView.Build(7, 3, Self, second.Members, null).WasStopped(Self, 1));
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class OrderlyStopTests
             members = core.Members;
         }
 
-        var placement = Placement.Build(7, 3, Self, members, null);
+        var placement = PlacementView.Build(7, 3, Self, members, null);
 
         Assert.Equal([3, 4, 5, 6, 8, 9, 10, 12], Enumerable.Range(1, 13).Where(epoch => placement.WasStopped(Self, (ulong)epoch)));
     }

@@ -14,7 +14,7 @@ public sealed class OutcomeAfterCancellationTests
     [Theory]
     [InlineData("", WorkflowState.Succeeded)]
     [InlineData(CancellationWins, WorkflowState.Cancelled)]
-    public void A_late_success_counts_unless_the_task_lets_the_cancellation_win(string fields, WorkflowState expected)
+    internal void A_late_success_counts_unless_the_task_lets_the_cancellation_win(string fields, WorkflowState expected)
     {
         var job = Start(fields);
         _node.Ask(new CancelCommand("default", job.Id));

@@ -1,8 +1,7 @@
 using Swim.Core.Contract;
-using Swim.Core.Execution;
-using Swim.Core.Ownership;
-using Swim.Core.Planning;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Xunit;
 
 namespace Swim.Core.Tests.Execution;
@@ -13,7 +12,7 @@ public sealed class OutcomeReporterTests
     public void A_full_queue_drops_the_oldest_outcomes_of_built_in_tools()
     {
         const int Extra = 3;
-        var placement = Placement.Build(7, 3, ExecutorKernel.Self, new ExecutorKernel().Members, null);
+        var placement = PlacementView.Build(7, 3, ExecutorKernel.Self, new ExecutorKernel().Members, null);
         var context = new ExecutorContext(default, placement, new Outbox());
         var reporter = new OutcomeReporter();
         var numbers = Enumerable.Range(1, SchedulerCore.UnackedMax + Extra).ToList();

@@ -1,7 +1,5 @@
-using Swim.Core.Execution;
-using Swim.Core.Planning;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Core.Workflows;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Core.Tests.Kernel;
 using Xunit;
 
@@ -44,7 +44,7 @@ public sealed class WorkerAttemptEndedTests
     [InlineData(2, 0, AttemptOutcomeKind.Succeeded)]
     [InlineData(2, 0, AttemptOutcomeKind.Failed)]
     [InlineData(2, AfterLeaseMs, AttemptOutcomeKind.Succeeded)]
-    public void An_attempt_whose_worker_reconnects_ends_once_with_its_whole_duration(int node, int runsOnMs, AttemptOutcomeKind kind)
+    internal void An_attempt_whose_worker_reconnects_ends_once_with_its_whole_duration(int node, int runsOnMs, AttemptOutcomeKind kind)
     {
         _cluster.RunFor(3_000);
         Reconnect(node);

@@ -1,7 +1,7 @@
 using System.Text;
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Xunit;
 
 namespace Swim.Core.Tests.Execution;

@@ -1,5 +1,5 @@
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
+using Swim.Core.Scheduling;
 using Xunit;
 
 namespace Swim.Core.Tests.Execution;

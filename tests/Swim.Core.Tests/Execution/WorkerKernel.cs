@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
 using System.Text;
 using Swim.Core.Contract;
-using Swim.Core.Execution;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Tests.Execution;

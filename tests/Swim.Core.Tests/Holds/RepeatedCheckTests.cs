@@ -1,6 +1,6 @@
-using Swim.Core.Consensus.Checks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
 using Xunit;

@@ -18,7 +18,7 @@ public sealed class AcknowledgmentVetoTests
     [InlineData(true, AckLevel.K, AckLevel.Local, MemberState.Alive)]
     [InlineData(true, AckLevel.Local, AckLevel.Local, MemberState.Dead)]
     [InlineData(true, AckLevel.K, AckLevel.K, MemberState.Alive, MemberState.Dead, MemberState.Dead)]
-    public void A_flag_is_needed_without_copies_or_a_majority(bool expected, AckLevel asked, AckLevel acked, params MemberState[] peers)
+    internal void A_flag_is_needed_without_copies_or_a_majority(bool expected, AckLevel asked, AckLevel acked, params MemberState[] peers)
     {
         var meta = new MemberMeta("node", "localhost", 1, 2, 3, "", 1);
         var records = peers.Prepend(MemberState.Alive).Select((state, at) => new MemberRecord(new((ulong)at + 1), 1, 0, state, meta));

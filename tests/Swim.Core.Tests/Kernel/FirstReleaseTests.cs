@@ -1,6 +1,6 @@
-using Swim.Core.Cells;
 using Swim.Core.Kernel;
-using Swim.Core.Replication.Push;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Core.Tests.Cells;
 using Swim.Core.Tests.Membership;
 using Swim.Core.Tests.Tidy;
@@ -26,7 +26,7 @@ public sealed class FirstReleaseTests
         nameof(CellKind.Trace), nameof(CellKind.TaskCheckpoint), nameof(CellKind.LogPage), "Stolen",
         "Lineage", "Event", "PhaseEntered", "ConditionFalse", "EventUsed", "Reopened", "Paused", "Intervention", "AttemptPassed",
         "Schedule", "ScheduleProgress", "Backfill", "NamespaceLimits", "RunZone", "TriggeredRun", "LastRun", "Votes", "ClusterPaused",
-        "ClusterOrigin", "ClustersJoined", "SkippedCall", "AwaitedParent", "Released", "FailureReported", "FirmEntry", "Term", "JournalEntry",
+        "ClusterOrigin", "ClustersJoined", "SkippedCall", "AwaitedParent", "Released", "FailureReported", "CommitMarker", "Term", "JournalEntry",
         "ForcedCancel", "ChildForked", "PoolPaused", "Successor", "LevelCountdown", "ClaimProposal", "KeyHeld", "SuccessConfirmed",
         "Delivery", "RecentEventIds"];
 

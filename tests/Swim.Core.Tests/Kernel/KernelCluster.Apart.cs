@@ -1,7 +1,7 @@
-using Swim.Core.Execution;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 
 namespace Swim.Core.Tests.Kernel;
 

@@ -1,5 +1,5 @@
-using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 
 namespace Swim.Core.Tests.Kernel;
 

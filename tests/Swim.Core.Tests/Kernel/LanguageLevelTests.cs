@@ -1,9 +1,8 @@
 using System.Text;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Xunit;
 
 namespace Swim.Core.Tests.Kernel;

@@ -3,10 +3,7 @@ using MessagePack;
 using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
-using Swim.Core.Planning;
-using Swim.Core.Planning.Limits;
-using Swim.Core.Planning.Majority;
-using Swim.Core.Pools;
+using Swim.Core.Scheduling;
 using Xunit;
 
 namespace Swim.Core.Tests.Kernel;

@@ -1,9 +1,9 @@
 using Swim.Core.Contract;
-using Swim.Core.Execution;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Tests.Kernel;

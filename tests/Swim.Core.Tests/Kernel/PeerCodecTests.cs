@@ -1,11 +1,9 @@
 using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
+using Swim.Core.Scheduling;
 using Xunit;
 
 namespace Swim.Core.Tests.Kernel;

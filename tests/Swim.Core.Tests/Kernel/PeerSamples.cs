@@ -1,27 +1,9 @@
 using Swim.Core.Api;
-using Swim.Core.Backups;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
-using Swim.Core.Clocks;
-using Swim.Core.Consensus;
-using Swim.Core.Consensus.Checks;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Crdt;
-using Swim.Core.Planning;
-using Swim.Core.Planning.Health;
-using Swim.Core.Planning.Limits;
-using Swim.Core.Planning.Majority;
-using Swim.Core.Planning.Queue;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Collection;
-using Swim.Core.Replication.Gossip;
-using Swim.Core.Replication.Handoff;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
-using Swim.Core.Replication.Writers;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Tests.Kernel;
@@ -468,7 +450,7 @@ internal static class PeerSamples
     private static Cell ClaimOf(ulong task, ulong seq)
     {
         var detail = TaskStatusDetail.Empty with { Executor = new NodeId(0x5EED_0000_0000_0001), ExecutorEpoch = 3 };
-        var status = new Swim.Core.Crdt.TaskStatus(0, TaskState.Claimed, 1, new HlcTimestamp(1000 + seq), new NodeId(7), detail);
+        var status = new Swim.Core.State.TaskStatus(0, TaskState.Claimed, 1, new HlcTimestamp(1000 + seq), new NodeId(7), detail);
         return new(new CellKey(Workflow, CellKind.Status, new Subkey(task)), status.Timestamp, status.Node, new Dot(5, seq), CellPayloads.Encode(status));
     }
 

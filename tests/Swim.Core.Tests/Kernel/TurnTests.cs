@@ -1,9 +1,8 @@
 using System.Text;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Kernel;

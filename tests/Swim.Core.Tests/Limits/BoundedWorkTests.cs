@@ -4,7 +4,6 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Tests.Kernel;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -1,6 +1,5 @@
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Tests.Limits;
 

@@ -2,8 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
 using Swim.Core.Tests.Control;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Limits;
@@ -68,7 +67,7 @@ public sealed class LargeValueTests
         var expected = all.Select(static row => DocumentNode.Map(row, 0, 0)).Where(row => !exclude.Items.Any(
             entry => entry.Members.All(member => Text(row.Find(member.Name)!).Trim('"') == Text(member.Value).Trim('"'))));
 
-        Assert.Equal(expected.Select(Text), new Core.Planning.Control.Matrix(axes, exclude).Rows().Select(Text));
+        Assert.Equal(expected.Select(Text), new Core.Scheduling.Matrix(axes, exclude).Rows().Select(Text));
     });
 
     [Fact]

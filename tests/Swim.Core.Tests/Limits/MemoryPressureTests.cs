@@ -1,9 +1,9 @@
 using FsCheck;
 using FsCheck.Xunit;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Core.Tests.Kernel;
 using Xunit;
 

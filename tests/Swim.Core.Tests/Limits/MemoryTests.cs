@@ -1,9 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Limits;

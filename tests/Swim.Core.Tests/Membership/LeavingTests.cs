@@ -12,7 +12,7 @@ public sealed class LeavingTests
     [Theory]
     [InlineData(true, MemberState.Left)]
     [InlineData(false, MemberState.Dead)]
-    public void A_node_that_leaves_or_stops_says_so_to_some_and_saves_whom_it_knows(bool leaves, MemberState state)
+    internal void A_node_that_leaves_or_stops_says_so_to_some_and_saves_whom_it_knows(bool leaves, MemberState state)
     {
         End(leaves);
         Assert.Equal(_node.Options.FarewellPeers, _node.Sent.Select(static sent => sent.To).Distinct().Count());

@@ -1,5 +1,5 @@
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Xunit;
@@ -96,7 +96,7 @@ public sealed class LinkMonitorTests
         Assert.Equal("", Demoted);
         Assert.All(_cluster.Nodes.Values, static node =>
         {
-            var placement = Placement.Build(7, 3, node.Core.Self.Id, node.Core.Members, null);
+            var placement = PlacementView.Build(7, 3, node.Core.Self.Id, node.Core.Members, null);
             Assert.All(
                 Enumerable.Range(0, Buckets.Count), bucket => Assert.Equal(VirtualCluster.IdOf(0), placement.ActingOwners(bucket)[0]));
         });
@@ -114,7 +114,7 @@ public sealed class LinkMonitorTests
 
         Assert.Equal("", Demoted);
         Assert.All(_cluster.Nodes.Values, static node =>
-            Assert.Empty(Placement.Build(7, 3, node.Core.Self.Id, node.Core.Members, null).LivePeers));
+            Assert.Empty(PlacementView.Build(7, 3, node.Core.Self.Id, node.Core.Members, null).LivePeers));
     }
 
     [Theory]

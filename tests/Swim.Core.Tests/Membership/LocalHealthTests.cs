@@ -48,7 +48,7 @@ public sealed class LocalHealthTests
     [InlineData(MemberState.Suspect, 1)]
     [InlineData(MemberState.Dead, 1)]
     [InlineData(MemberState.Alive, 0)]
-    public void To_refute_an_accusation_worsens_it(MemberState told, int score)
+    internal void To_refute_an_accusation_worsens_it(MemberState told, int score)
     {
         _node.Hear(_node.Core.Self with { Incarnation = 5, State = told });
         Assert.Equal(score, _node.Core.HealthScore);

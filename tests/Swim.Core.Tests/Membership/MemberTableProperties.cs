@@ -1,8 +1,7 @@
 using FsCheck.Xunit;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Ring;
 using Xunit;
 
 namespace Swim.Core.Tests.Membership;
@@ -53,7 +52,7 @@ public sealed class MemberTableProperties
     {
         var prng = new Prng((ulong)seed);
         var table = TableOf(Enumerable.Range(0, 12).Select(_ => Placed(Samples.Any(prng), prng)));
-        var ring = RingMember.FingerprintOf(Placement.RingOf(NodeId.None, table.Snapshot()));
+        var ring = RingMember.FingerprintOf(PlacementView.RingOf(NodeId.None, table.Snapshot()));
         return table.Ring == ring && MembersSnapshot.Of(table.Snapshot().Members.Values).Ring == ring;
     }
 

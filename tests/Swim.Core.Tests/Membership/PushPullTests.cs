@@ -1,7 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Membership;

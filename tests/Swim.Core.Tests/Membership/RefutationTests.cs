@@ -27,7 +27,7 @@ public sealed class RefutationTests
     [InlineData(MemberState.Suspect, 7)]
     [InlineData(MemberState.Alive, 7)]
     [Trait("Counter", "swim_accusations_refuted_total")]
-    public void What_is_said_of_oneself_is_outbid_by_one_and_spread(MemberState told, ulong incarnation)
+    internal void What_is_said_of_oneself_is_outbid_by_one_and_spread(MemberState told, ulong incarnation)
     {
         _node.Hear(Self(incarnation, told));
         Assert.Equal((1UL, incarnation + 1, MemberState.Alive), (_node.Core.Self.Epoch, _node.Core.Self.Incarnation, _node.Core.Self.State));
@@ -51,7 +51,7 @@ public sealed class RefutationTests
     [Theory]
     [InlineData(MemberState.Suspect)]
     [InlineData(MemberState.Dead)]
-    public void Whoever_pings_with_an_accusation_hears_the_refutation_in_the_ack(MemberState told)
+    internal void Whoever_pings_with_an_accusation_hears_the_refutation_in_the_ack(MemberState told)
     {
         foreach (var seq in new ulong[] { 9, 10 })
         {
@@ -82,7 +82,7 @@ public sealed class RefutationTests
     [InlineData(1, MemberState.Left, 2)]
     [InlineData(5, MemberState.Alive, 6)]
     [InlineData(5, MemberState.Dead, 6)]
-    public void One_said_to_have_left_or_known_by_a_higher_epoch_goes_on_with_a_new_epoch(ulong epoch, MemberState told, ulong taken)
+    internal void One_said_to_have_left_or_known_by_a_higher_epoch_goes_on_with_a_new_epoch(ulong epoch, MemberState told, ulong taken)
     {
         _node.Hear(Self(4, told) with { Epoch = epoch });
         Assert.Equal((taken, 0UL, MemberState.Alive), (_node.Core.Self.Epoch, _node.Core.Self.Incarnation, _node.Core.Self.State));
@@ -103,7 +103,7 @@ public sealed class RefutationTests
     [Theory]
     [InlineData(MemberState.Suspect)]
     [InlineData(MemberState.Dead)]
-    public void Another_is_believed_to_be_alive_again_only_by_a_higher_incarnation(MemberState was)
+    internal void Another_is_believed_to_be_alive_again_only_by_a_higher_incarnation(MemberState was)
     {
         _node.Hear(Other(2, was));
         _node.Hear(Other(2, MemberState.Alive));

@@ -190,7 +190,7 @@ public sealed class StreamProbeTests
     [InlineData((int)SwimMessageKind.Ping, 7, 1, RejectReason.UnknownSender)]
     [InlineData((int)SwimMessageKind.Ping, 1, 1, RejectReason.FromSelf)]
     [InlineData((int)SwimMessageKind.PingReq, 2, 1, RejectReason.Malformed)]
-    public void A_ping_that_cannot_be_answered_is_refused_and_counted(int kind, int from, int target, RejectReason reason)
+    internal void A_ping_that_cannot_be_answered_is_refused_and_counted(int kind, int from, int target, RejectReason reason)
     {
         var node = OneNode.WithoutNews(1);
         var body = _codec.Encode(new SwimMessage((SwimMessageKind)kind, Samples.Id(from), 5, Samples.Id(target), 0), []);

@@ -1,8 +1,8 @@
-using Swim.Core.Consensus;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Ring;
+using Swim.Core.Replication;
+using Swim.Core.Scheduling;
 using Xunit;
 using static Swim.Core.Tests.Methods.HandRun;
 

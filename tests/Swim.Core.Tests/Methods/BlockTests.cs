@@ -1,8 +1,7 @@
 using System.Text;
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Xunit;
 using static Swim.Core.Tests.Methods.HandRun;
 

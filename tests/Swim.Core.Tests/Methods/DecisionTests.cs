@@ -1,8 +1,7 @@
 using System.Text;
-using Swim.Core.Consensus;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 using Xunit;
 using static Swim.Core.Tests.Methods.HandRun;
 

@@ -1,7 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Methods;

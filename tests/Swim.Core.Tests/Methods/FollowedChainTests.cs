@@ -1,12 +1,10 @@
 using Swim.Core.Api;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
+using Swim.Core.State;
 using Swim.Core.Tests.Kernel;
+using Swim.Core.Workflows;
 using Xunit;
 using static Swim.Core.Tests.Methods.HandRun;
 
@@ -24,7 +22,7 @@ public sealed class FollowedChainTests
     [InlineData(CellKind.Definition)]
     [InlineData(CellKind.Successor)]
     [InlineData(CellKind.Released)]
-    public void A_crash_of_the_planner_during_the_handover_releases_no_continuation(CellKind lastWrite)
+    internal void A_crash_of_the_planner_during_the_handover_releases_no_continuation(CellKind lastWrite)
     {
         var run = Start(nodes: 3);
         var cluster = run.Cluster;
@@ -76,7 +74,7 @@ public sealed class FollowedChainTests
         run.Decide(first, Follow, Return());
         cluster.RunFor(1_000);
         withheld.RemoveAll(cell => cell.Key.Workflow != run.Id || cell.Key.Kind == CellKind.Successor
-            || (!hasJournal && cell.Key.Kind is CellKind.JournalEntry or CellKind.FirmEntry));
+            || (!hasJournal && cell.Key.Kind is CellKind.JournalEntry or CellKind.CommitMarker));
         foreach (var cell in withheld)
         {
             var frame = new DeltaFrame(Buckets.BucketOf(run.Id.Place), cell.Dot.Writer, cell.Dot.Seq, cell.Dot.Seq, [cell], null);

@@ -1,10 +1,9 @@
 using System.Text;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Core.Tests.Kernel;
 using Swim.Core.Workflows;
 using Xunit;

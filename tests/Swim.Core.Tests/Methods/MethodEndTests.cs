@@ -1,6 +1,5 @@
 using System.Text;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Xunit;
 using static Swim.Core.Tests.Methods.HandRun;
@@ -12,7 +11,7 @@ public sealed class MethodEndTests
     [Theory]
     [InlineData("CANCELLED", WorkflowState.Cancelled)]
     [InlineData("TIMEOUT", WorkflowState.Failed)]
-    public void A_stopped_method_cleans_up_before_its_undos_run(string code, WorkflowState end)
+    internal void A_stopped_method_cleans_up_before_its_undos_run(string code, WorkflowState end)
     {
         var run = new HandRun(3, """{"timeout":"5s","tasks":[{"id":"main","tool":"a:method","replay":true}]}""");
         run.Decide(Call(1, hasUndo: true));

@@ -1,6 +1,5 @@
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Runs.Journals;
+using Swim.Core.Workflows;
 using Xunit;
 using static Swim.Core.Tests.Methods.HandRun;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Runs.Journals;
+using Swim.Core.Workflows;
 using Xunit;
 using static Swim.Core.Tests.Methods.HandRun;
 

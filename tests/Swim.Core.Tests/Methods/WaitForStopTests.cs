@@ -1,5 +1,4 @@
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Xunit;
 using static Swim.Core.Tests.Methods.HandRun;
 

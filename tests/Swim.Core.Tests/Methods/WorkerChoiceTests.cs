@@ -1,7 +1,6 @@
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Core.Tests.Kernel;
 using Xunit;
 using static Swim.Core.Tests.Methods.HandRun;

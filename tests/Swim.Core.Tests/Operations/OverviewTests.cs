@@ -19,7 +19,7 @@ public sealed class OverviewTests
     [InlineData(
         "{tasks:[{id:a, echo(1), compensate:{echo(bad), retry:{max_attempts:1}}}, {id:b, depends_on:[a], echo(bad)}]}",
         Concerns.Failed | Concerns.RollbackFailed)]
-    public void Counts_filters_and_details_agree_on_the_concerns_of_a_run(string document, Concerns expected)
+    internal void Counts_filters_and_details_agree_on_the_concerns_of_a_run(string document, Concerns expected)
     {
         var cluster = new FlowCluster().Submit(document).Pass(6_000);
 

@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Core.Tests.Control;
 using Xunit;
 
@@ -24,7 +24,7 @@ public sealed class RetryAfterCancellationTests
     [Theory]
     [InlineData("", WorkflowState.Succeeded)]
     [InlineData(CancellationWins, WorkflowState.Running)]
-    public void An_earlier_success_ends_the_retry_unless_the_task_lets_the_cancellation_win(string arguments, WorkflowState expected)
+    internal void An_earlier_success_ends_the_retry_unless_the_task_lets_the_cancellation_win(string arguments, WorkflowState expected)
     {
         var cluster = SubmitAndCancel(arguments);
         cluster.Retry();

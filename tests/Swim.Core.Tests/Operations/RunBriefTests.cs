@@ -1,10 +1,9 @@
 using System.Text;
 using MessagePack;
 using Swim.Core.Api;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Sealing.Rows;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 using Xunit;
 

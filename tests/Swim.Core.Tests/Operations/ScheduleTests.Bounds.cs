@@ -1,4 +1,3 @@
-using Swim.Core.Schedules;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -20,7 +19,7 @@ public sealed partial class ScheduleTests
     [InlineData(CatchUpPolicy.Latest, 10_000, "100 110")]
     [InlineData(CatchUpPolicy.All, 0, "10 20 40 50 60 70 80 90 100 110")]
     [InlineData(CatchUpPolicy.None, 10_000, "80 90 100 110")]
-    public void A_timetable_that_stands_still_or_goes_back_holds_no_node(CatchUpPolicy policy, int backMs, string ticks)
+    internal void A_timetable_that_stands_still_or_goes_back_holds_no_node(CatchUpPolicy policy, int backMs, string ticks)
     {
         var sound = new ScheduleTicks(Timetables.Every(EveryTen.Cron)!);
         UseHost(afterMs => afterMs - StartMs is >= 20_000 and < 30_000 ? StartMs + 20_000 - backMs : sound.Next(afterMs));
@@ -37,7 +36,7 @@ public sealed partial class ScheduleTests
     [InlineData(CatchUpPolicy.None, 3_600, 3_630, 3_630)]
     [InlineData(CatchUpPolicy.Latest, 100_000_000, 86_399, 100_086_400)]
     [InlineData(CatchUpPolicy.All, 100_000_000, 86_399, 100_086_400)]
-    public void The_next_of_a_tick_each_second_is_found_in_few_steps_after_years(CatchUpPolicy policy, long jitter, long least, long most)
+    internal void The_next_of_a_tick_each_second_is_found_in_few_steps_after_years(CatchUpPolicy policy, long jitter, long least, long most)
     {
         const long NowMs = StartMs + 200_000_000_000;
         var asks = 0;

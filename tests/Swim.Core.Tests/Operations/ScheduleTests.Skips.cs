@@ -8,7 +8,7 @@ public sealed partial class ScheduleTests
 {
     [Theory]
     [InlineData(CatchUpPolicy.Latest), InlineData(CatchUpPolicy.All), InlineData(CatchUpPolicy.None)]
-    public void Occurrences_that_are_not_caught_up_are_counted_once(CatchUpPolicy policy)
+    internal void Occurrences_that_are_not_caught_up_are_counted_once(CatchUpPolicy policy)
     {
         Save(EveryTen with { Overlap = OverlapPolicy.Allow, CatchUp = policy });
         Until(15);

@@ -1,6 +1,6 @@
-using Swim.Core.Schedules;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Operations;
@@ -18,7 +18,7 @@ public sealed partial class ScheduleTests
     [InlineData(OverlapPolicy.CancelRunning, false, "7 10 20", 0)]
     [InlineData(OverlapPolicy.CancelRunning, true, "7 10 20", 1)]
     [InlineData(OverlapPolicy.Allow, true, "7 10 20", 0)]
-    public void A_tick_answers_a_triggered_run_only_if_that_counts(OverlapPolicy overlap, bool counts, string runs, int stops)
+    internal void A_tick_answers_a_triggered_run_only_if_that_counts(OverlapPolicy overlap, bool counts, string runs, int stops)
     {
         Save(EveryTen with { Overlap = overlap }, takesMs: 6_000);
         Until(7);

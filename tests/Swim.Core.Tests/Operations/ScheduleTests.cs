@@ -5,7 +5,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Operations;
@@ -36,7 +36,7 @@ public sealed partial class ScheduleTests
     [InlineData(OverlapPolicy.CancelRunning, "10 20 30 40", 3)]
     [InlineData(OverlapPolicy.Allow, "10 20 30 40", 0)]
     [Trait("Counter", "swim_schedule_skipped_total")]
-    public void A_tick_answers_a_run_that_has_not_ended(OverlapPolicy overlap, string runs, int stops)
+    internal void A_tick_answers_a_run_that_has_not_ended(OverlapPolicy overlap, string runs, int stops)
     {
         Save(EveryTen with { Overlap = overlap }, takesMs: 12_000);
         Until(45);
@@ -49,7 +49,7 @@ public sealed partial class ScheduleTests
     [InlineData(CatchUpPolicy.None, 0, "")]
     [InlineData(CatchUpPolicy.All, 0, "180 190 200 210 220 230")]
     [InlineData(CatchUpPolicy.All, 40_000, "200 210 220 230")]
-    public void Missed_ticks_run_as_far_as_the_policy_and_the_grace_period_allow(CatchUpPolicy policy, int windowMs, string ticks)
+    internal void Missed_ticks_run_as_far_as_the_policy_and_the_grace_period_allow(CatchUpPolicy policy, int windowMs, string ticks)
     {
         var period = policy == CatchUpPolicy.All ? 10 : 50;
         Save(new ScheduleTiming($"@every {period}s", Overlap: OverlapPolicy.Allow, CatchUp: policy, WindowMs: windowMs));

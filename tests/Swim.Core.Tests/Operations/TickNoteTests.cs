@@ -1,5 +1,5 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.State;
 using Swim.Core.Tests.Kernel;
 using Xunit;
 

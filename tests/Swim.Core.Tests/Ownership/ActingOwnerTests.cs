@@ -1,8 +1,8 @@
 using Swim.Core.Contract;
-using Swim.Core.Ownership;
-using Swim.Core.Planning;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
 using Swim.Core.Tests.Execution;
 using Xunit;
 
@@ -27,7 +27,7 @@ public sealed class ActingOwnerTests
     // A workflow that the planner owns as the first and the third node as the second.
     private WorkflowId OfPlanner()
     {
-        var map = Placement.Build(7, 3, ExecutorKernel.Self, _node.Members, null).Map;
+        var map = PlacementView.Build(7, 3, ExecutorKernel.Self, _node.Members, null).Map;
         NodeId[] wanted = [ExecutorKernel.Planner, ExecutorKernel.Third];
         var bucket = Enumerable.Range(0, Buckets.Count).First(bucket => map.HomeOwners(bucket).ToArray().Take(2).SequenceEqual(wanted));
         return new WorkflowId((ulong)bucket << 52, 2);

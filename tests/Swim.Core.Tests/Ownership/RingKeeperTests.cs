@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Xunit;
 
@@ -111,14 +111,14 @@ public sealed class RingKeeperTests
         Assert.Equal([new MemberFlaps(new(3), "n3"), new MemberSteady(new(3), "n3")], outbox.Items);
     }
 
-    private Placement See(ulong id, MemberState state = MemberState.Alive, bool isLeaving = false, int slots = 4)
+    private PlacementView See(ulong id, MemberState state = MemberState.Alive, bool isLeaving = false, int slots = 4)
     {
         var meta = new MemberMeta($"n{id}", "h", 1, 2, 3, "", slots) { IsLeaving = isLeaving };
         _members[new(id)] = new MemberRecord(new(id), 1, 0, state, meta);
         return _keeper.OnMembers(Now(), MembersSnapshot.Of(_members.Values));
     }
 
-    private Placement? After(int ms)
+    private PlacementView? After(int ms)
     {
         _ms += ms;
         return _keeper.OnTick(Now());

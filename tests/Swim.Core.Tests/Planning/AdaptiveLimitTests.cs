@@ -1,5 +1,4 @@
-using Swim.Core.Planning.Health;
-using Swim.Core.Planning.Limits;
+using Swim.Core.Scheduling;
 using Xunit;
 
 namespace Swim.Core.Tests.Planning;

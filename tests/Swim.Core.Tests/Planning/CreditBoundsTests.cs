@@ -1,7 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
-using Swim.Core.Planning;
-using Swim.Core.Planning.WorkStealing;
+using Swim.Core.Scheduling;
 using Xunit;
 
 namespace Swim.Core.Tests.Planning;

@@ -1,7 +1,6 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning.Limits;
-using Swim.Core.Planning.Limits.RateStarts;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Xunit;
 
 namespace Swim.Core.Tests.Planning;

@@ -2,10 +2,10 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
-using Swim.Core.Planning.Limits;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Core.Tests.Kernel;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Planning;
@@ -65,7 +65,7 @@ internal sealed class ScheduledCluster
         (int)new LimitKey("default", key, default).OwnerIn(Nodes.Replicas[new((ulong)Door)].Placement!).Value;
 
     private int PlannerOf(WorkflowId id) =>
-        (int)Nodes.Replicas[new((ulong)Door)].Placement!.PlannerOf(Buckets.BucketOf(id.Place), 0).Value;
+        (int)Nodes.Replicas[new((ulong)Door)].Placement!.PlannerOf(Buckets.BucketOf(id.Place)).Value;
 
     private ToolOutcome? Note(int node, JsonObject arguments)
     {

@@ -1,7 +1,7 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
 using Xunit;

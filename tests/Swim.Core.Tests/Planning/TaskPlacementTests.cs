@@ -90,7 +90,7 @@ public sealed class TaskPlacementTests
     [InlineData("reject", TaskState.Failed, 1)]
     [InlineData("retry", TaskState.Failed, 3)]
     [Trait("Speed", "Long")]
-    public void The_fallback_decides_for_a_task_that_gets_no_slot(string fallback, TaskState state, int attempts)
+    internal void The_fallback_decides_for_a_task_that_gets_no_slot(string fallback, TaskState state, int attempts)
     {
         var id = _cluster.Submit(
             "a", 1, 0, $"'capabilities':['tpu'],'retry':{{'max_attempts':3}},'placement':{{'fallback':'{fallback}'}}");

@@ -1,4 +1,4 @@
-using Swim.Core.Planning.WorkStealing;
+using Swim.Core.Scheduling;
 using Xunit;
 
 namespace Swim.Core.Tests.Planning;

@@ -1,5 +1,4 @@
-using Swim.Core.Pools.Elastic;
-using Swim.Core.Pools.Files;
+using Swim.Core.Scheduling;
 using Xunit;
 
 namespace Swim.Core.Tests.Pools;
@@ -66,7 +65,7 @@ public sealed class PoolScalerTests
     [Theory]
     [InlineData(true, 6_900, ExitReason.Silent)]
     [InlineData(false, 59_800, ExitReason.NotConnected)]
-    public void A_process_that_is_not_heard_is_killed(bool hadConnected, int patienceMs, ExitReason reason)
+    internal void A_process_that_is_not_heard_is_killed(bool hadConnected, int patienceMs, ExitReason reason)
     {
         Pass(100, _ => hadConnected ? Idle : default);
 

@@ -1,6 +1,6 @@
 using MessagePack;
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Primitives;

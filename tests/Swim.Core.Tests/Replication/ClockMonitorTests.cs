@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Replication;
@@ -240,7 +238,7 @@ public sealed class ClockMonitorTests
             members = members.Add(id, new MemberRecord(id, 1, 0, MemberState.Alive, new MemberMeta($"n{i}", "h", 1, 2, 3, "", 16)));
         }
 
-        _state.Placement = Placement.Build(7, 3, _self, new MembersSnapshot(1, members, 1), null);
+        _state.Placement = PlacementView.Build(7, 3, _self, new MembersSnapshot(1, members, 1), null);
         _watch.Start();
     }
 

@@ -118,7 +118,7 @@ public sealed class DemotionTests
     [InlineData(ScheduleAction.Trigger)]
     [InlineData(ScheduleAction.Pause)]
     [InlineData(ScheduleAction.Delete)]
-    public void It_rejects_commands_for_a_schedule_that_the_others_run(ScheduleAction action)
+    internal void It_rejects_commands_for_a_schedule_that_the_others_run(ScheduleAction action)
     {
         var save = new ScheduleCommand("default", "report", ScheduleAction.Replace)
         {

@@ -1,7 +1,5 @@
-using Swim.Core.Cells;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Packs;
-using Swim.Core.Replication.Push;
+using Swim.Core.State;
 
 namespace Swim.Core.Tests.Replication;
 

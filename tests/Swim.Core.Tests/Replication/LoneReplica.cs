@@ -1,10 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Ownership;
-using Swim.Core.Planning;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 
 namespace Swim.Core.Tests.Replication;
 
@@ -29,7 +28,7 @@ internal sealed class LoneReplica(ReplicaSettings settings, Prng prng)
         set => Call.Begin(Now, value);
     }
 
-    public Placement Placement
+    public PlacementView Placement
     {
         get => Call.Placement;
         set => Call.SetPlacement(value);

@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Packs;
+using Swim.Core.Replication;
 using Xunit;
 
 namespace Swim.Core.Tests.Replication;

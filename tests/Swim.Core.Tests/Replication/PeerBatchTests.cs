@@ -1,12 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Replication;

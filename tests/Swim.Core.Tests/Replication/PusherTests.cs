@@ -1,7 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
 using Xunit;
@@ -45,7 +45,7 @@ public sealed class PusherTests
     [Theory]
     [InlineData(Job, AckLevel.All)]
     [InlineData("{consistency: majority, tasks: [{id: a, echo(1)}]}", AckLevel.K)]
-    public void Level_all_and_majority_workflows_reach_every_owner_at_once(string document, AckLevel level)
+    internal void Level_all_and_majority_workflows_reach_every_owner_at_once(string document, AckLevel level)
     {
         Start();
         var startMs = _cluster.NowMs;

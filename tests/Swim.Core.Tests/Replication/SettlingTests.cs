@@ -1,5 +1,5 @@
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Repair;
+using Swim.Core.Replication;
 using Swim.Core.Tests.Kernel;
 using Xunit;
 
@@ -10,7 +10,7 @@ namespace Swim.Core.Tests.Replication;
 public sealed class SettlingTests
 {
     private const string Document = """{"name":"w","tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":2}}]}""";
-    private readonly KernelCluster _cluster = new(4, absent: 1, adjust: static (_, usual) => usual with { HastensSettling = true });
+    private readonly KernelCluster _cluster = new(4, absent: 1, adjust: static (_, usual) => usual with { SettlesEarly = true });
 
     public SettlingTests()
     {

@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Core.Tests.Kernel;
 using Xunit;
 

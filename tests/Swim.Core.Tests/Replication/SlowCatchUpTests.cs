@@ -1,6 +1,5 @@
 using Swim.Core.Contract;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Repair;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
 using Xunit;

@@ -1,11 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Handoff;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
+using Swim.Core.State;
 using Swim.Core.Tests.Kernel;
 using Swim.Core.Tests.Replication.Repair;
 using Xunit;

@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Replication;
@@ -183,6 +181,6 @@ public sealed class UnreplicatedDataTests
     {
         var all = Enumerable.Range(1, 6).Select(static id => new NodeId((ulong)id)).ToImmutableSortedDictionary(static id => id, id => new MemberRecord(
             id, 1, 0, id == down ? MemberState.Dead : MemberState.Alive, new MemberMeta($"n{id.Value}", "h", 1, 2, 3, "", 16)));
-        _state.Placement = Placement.Build(7, 3, Self, new MembersSnapshot(1, all, 1), null);
+        _state.Placement = PlacementView.Build(7, 3, Self, new MembersSnapshot(1, all, 1), null);
     }
 }

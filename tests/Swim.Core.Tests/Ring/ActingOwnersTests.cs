@@ -1,5 +1,5 @@
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Ring;
 using Xunit;
 
 namespace Swim.Core.Tests.Ring;

@@ -1,6 +1,6 @@
 using FsCheck.Xunit;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Ring;
 using Xunit;
 
 namespace Swim.Core.Tests.Ring;

@@ -1,7 +1,6 @@
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Ring;
 using Swim.Core.Workflows;
 using Xunit;
 
@@ -67,7 +66,7 @@ public sealed class CentreTests
 
     private static MemberRecord Asking(MemberRecord member, int share) => member with { Meta = member.Meta with { CentreShare = share } };
 
-    private static Placement Place(MembersSnapshot members) => Placement.Build(1, 3, new NodeId(2), members, null);
+    private static PlacementView Place(MembersSnapshot members) => PlacementView.Build(1, 3, new NodeId(2), members, null);
 
     private static MembersSnapshot Nine(Func<MemberRecord, MemberRecord>? change = null) => MembersSnapshot.Of(
         from number in Enumerable.Range(1, 9)

@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Tests.Kernel;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Runs;

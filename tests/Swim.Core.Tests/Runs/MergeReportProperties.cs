@@ -1,11 +1,8 @@
 using System.Buffers;
 using MessagePack;
-using Swim.Core.Api.Wire;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
+using Swim.Core.Api;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 using Xunit;
 

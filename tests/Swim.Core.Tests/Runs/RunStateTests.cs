@@ -1,7 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
 using Swim.Core.Tests.Kernel;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Runs;

@@ -1,13 +1,11 @@
 using System.Runtime.CompilerServices;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
+using Swim.Core.State;
 using Swim.Core.Tests.Kernel;
+using Swim.Core.Workflows;
 using Xunit;
-using TaskStatus = Swim.Core.Crdt.TaskStatus;
+using TaskStatus = Swim.Core.State.TaskStatus;
 
 namespace Swim.Core.Tests.Runs;
 

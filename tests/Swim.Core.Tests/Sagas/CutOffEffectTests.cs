@@ -1,10 +1,10 @@
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Execution;
 using Swim.Core.Tests.Kernel;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Sagas;
@@ -19,7 +19,7 @@ public sealed class CutOffEffectTests
     [InlineData(Cancel, EffectStanding.Unknown)]
     [InlineData(Timeout, EffectStanding.Unknown)]
     [InlineData("EXIT_CODE", EffectStanding.Undone)]
-    public void A_killed_program_leaves_its_effect_unknown(string end, EffectStanding standing) =>
+    internal void A_killed_program_leaves_its_effect_unknown(string end, EffectStanding standing) =>
         Assert.Equal(standing, AfterProgram(end));
 
     [Theory]
@@ -27,7 +27,7 @@ public sealed class CutOffEffectTests
     [InlineData(Timeout, EffectStanding.Unknown)]
     [InlineData("MCP_ERROR", EffectStanding.Unknown)]
     [InlineData("MCP_TOOL_ERROR", EffectStanding.Undone)]
-    public void An_MCP_call_without_an_answer_leaves_its_effect_unknown(string end, EffectStanding standing) =>
+    internal void An_MCP_call_without_an_answer_leaves_its_effect_unknown(string end, EffectStanding standing) =>
         Assert.Equal(standing, AfterCall(end));
 
     private static EffectStanding AfterProgram(string end)

@@ -1,13 +1,12 @@
 using System.Text;
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Kernel;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Execution;
 using Swim.Core.Tests.Kernel;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Sagas;
@@ -161,7 +160,7 @@ public sealed class LateEffectTests
     [InlineData("HTTP_UNREACHABLE", EffectStanding.Unknown)]
     [InlineData("HTTP_STATUS", EffectStanding.Undone, "http:post: the answer was 402 Payment Required.")]
     [InlineData("HTTP_STATUS", EffectStanding.Unknown, "http:post: the answer was 504 Gateway Timeout.")]
-    public void A_request_without_an_answer_may_charge_after_its_undo(string code, EffectStanding standing, string message = "no")
+    internal void A_request_without_an_answer_may_charge_after_its_undo(string code, EffectStanding standing, string message = "no")
     {
         var cluster = new KernelCluster(1, meta: static (_, usual) => usual with { Capabilities = ToolCatalog.HttpCapability })
         {

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Xunit;
 using static Swim.Core.Tests.Storage.LogHarness;
 

@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Storage;

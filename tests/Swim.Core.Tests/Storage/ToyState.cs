@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Swim.Core.Contract;
-using Swim.Core.Storage;
+using Swim.Core.State;
 
 namespace Swim.Core.Tests.Storage;
 

@@ -34,5 +34,5 @@ public sealed class LayersTests
     [Trait("Runs", "Always")]
     public void A_use_of_a_later_folder_is_found() => Assert.Equal(
         ["src/Swim.Core/Primitives/Planted.cs uses src/Swim.Core/Placement/HashRing/HashRing.cs"],
-        Core.FaultsOf("Primitives/Planted.cs", "class Planted { Swim.Core.Ring.HashRing ring; }"));
+        Core.FaultsOf("Primitives/Planted.cs", "class Planted { Swim.Core.Placement.HashRing ring; }"));
 }

@@ -1,8 +1,6 @@
-using Swim.Core.Primitives;
 using System.Text.Json.Nodes;
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 using Xunit;
 
 namespace Swim.Core.Tests.Workflows;

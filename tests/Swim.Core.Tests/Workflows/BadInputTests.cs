@@ -1,6 +1,5 @@
 using System.Text;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Xunit;
 using static Swim.Core.Tests.Workflows.ReadingSupport;
 

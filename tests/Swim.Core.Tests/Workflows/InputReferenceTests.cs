@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Xunit;
 
 namespace Swim.Core.Tests.Workflows;

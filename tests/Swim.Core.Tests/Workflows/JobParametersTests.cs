@@ -1,6 +1,5 @@
 using System.Text;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Xunit;
 
 namespace Swim.Core.Tests.Workflows;

@@ -1,5 +1,4 @@
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Xunit;
 
 namespace Swim.Core.Tests.Workflows;
@@ -40,7 +39,7 @@ public sealed class SchedulingReaderTests
     public void A_task_keeps_what_it_does_not_change_of_the_workflow()
     {
         var read = ReadingSupport.ReadWell(Document("'placement':{'locality':'zone'}", "'priority':'high','placement':{'affinity':'k'},"));
-        var expected = new Scheduling { Priority = Priority.High, Placement = new() { Affinity = "k", Locality = Locality.Zone } };
+        var expected = new SchedulingSettings { Priority = Priority.High, Placement = new() { Affinity = "k", Locality = Locality.Zone } };
         Assert.Equal(expected, read.Tasks[1].Scheduling);
     }
 

@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Globalization;
 using System.Text.Json;
-using Swim.Core.Membership;
 
 namespace Swim.Docs.Tests.Reference;
 
@@ -21,7 +20,7 @@ internal static class DefaultValue
         // The page must not depend on the machine that generates it.
         int slots when name.EndsWith("Slots", StringComparison.Ordinal) && slots == Math.Max(16, 4 * Environment.ProcessorCount) =>
             "`16`, or 4 per core if that is more",
-        JsonSerializerOptions or SwimOptions => "Built-in",
+        JsonSerializerOptions => "Built-in",
         _ => Text(value) is { Length: > 0 } text ? $"`{text}`" : None,
     };
 

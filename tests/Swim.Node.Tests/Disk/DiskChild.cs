@@ -1,4 +1,4 @@
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Disk;
 
 namespace Swim.Node.Tests.Disk;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Disk;
 using Xunit;
 

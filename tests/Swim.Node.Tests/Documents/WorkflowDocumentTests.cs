@@ -1,5 +1,4 @@
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Swim.Node.Documents;
 using Xunit;
 

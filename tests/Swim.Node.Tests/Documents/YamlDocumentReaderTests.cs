@@ -1,5 +1,5 @@
 using System.Text;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Swim.Node.Documents;
 using Xunit;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Swim.Node.Documents;
 using Xunit;
 

@@ -7,7 +7,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Microsoft.AspNetCore.Http;
-using Swim.Core.Cells;
+using Swim.Core.State;
 using Swim.Node.Calls;
 using Swim.V1;
 using Xunit;

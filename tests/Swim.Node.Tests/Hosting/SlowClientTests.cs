@@ -4,7 +4,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
 using Swim.Client.Buffers;
-using Swim.Core.Cells;
+using Swim.Core.State;
 using Swim.Node.Calls;
 using Xunit;
 

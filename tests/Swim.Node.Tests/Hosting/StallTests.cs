@@ -168,7 +168,7 @@ public sealed class StallTests : IAsyncLifetime, ILoggerProvider, ILogger
     [Fact]
     public void Only_what_was_in_hand_most_of_the_time_is_blamed()
     {
-        var (watch, one, other) = (new StallDetector(), new Core.Cells.Subject(new(1, 1)), new Core.Cells.Subject(new(2, 2)));
+        var (watch, one, other) = (new StallDetector(), new Core.State.Subject(new(1, 1)), new Core.State.Subject(new(2, 2)));
         foreach (var seen in new[] { one, one, other, one, other }) watch.Sample(7, seen);
         Assert.Equal((4, null), (watch.StalledSamples, watch.Culprit));
         watch.Sample(7, other);

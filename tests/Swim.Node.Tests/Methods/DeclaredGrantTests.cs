@@ -1,7 +1,7 @@
 using Swim.Client;
 using Swim.Client.Jobs;
 using Swim.Client.Workflows;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Swim.Node.Tests.Security;
 using Xunit;
 using WorkflowState = Swim.V1.WorkflowState;

@@ -1,12 +1,11 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
+using Swim.Core.Replication;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Node.Observability;
 using Xunit;
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Platform;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Swim.Core.Clocks;
+using Swim.Core.State;
 using Swim.Node.Platform;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Swim.Client;
 using Swim.Client.Workflows;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Tests.Disk;

@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Repair;
+using Swim.Core.Replication;
 using Swim.Node.Configuration;
 using Swim.Node.Observability;
 using Swim.Node.Tests.Disk;
@@ -20,7 +20,7 @@ public sealed class PeerStreamsTests
     [InlineData(MemberState.Alive, true)]
     [InlineData(MemberState.Dead, false)]
     [Trait("Speed", "Slow")]
-    public async Task Another_node_refuses_the_stream_and_a_live_member_gets_a_new_connection(MemberState state, bool isReplaced)
+    internal async Task Another_node_refuses_the_stream_and_a_live_member_gets_a_new_connection(MemberState state, bool isReplaced)
     {
         using var folder = new TemporaryDirectory();
         var options = new NodeOptions { DataDirectory = folder["n"], GrpcPort = 0, HttpPort = 0, UdpPort = 0, LogLevel = LogLevel.Error };

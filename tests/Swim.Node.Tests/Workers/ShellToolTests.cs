@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Swim.Node.Secrets;
 using Swim.Node.Tests.Disk;
 using Swim.Node.Workers;

@@ -4,7 +4,7 @@ using System.Text;
 using System.Threading.Channels;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Swim.Node.Tests.Workers.Http;
 using Swim.Node.Workers;
 using Swim.Node.Workers.Http;

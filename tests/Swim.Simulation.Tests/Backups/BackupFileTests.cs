@@ -1,9 +1,6 @@
-using Swim.Core.Backups;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 using Swim.Simulation.Disk;
 using Swim.Simulation.Tests.History;

@@ -1,13 +1,9 @@
 using Swim.Core.Api;
-using Swim.Core.Backups;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
+using Swim.Core.State;
 using Swim.Simulation.Backups;
 using Swim.Simulation.Tests.History;
 using Swim.Simulation.Time;

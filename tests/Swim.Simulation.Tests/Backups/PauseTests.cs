@@ -1,10 +1,8 @@
 using System.Text;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Gossip;
-using Swim.Core.Replication.Repair;
+using Swim.Core.State;
 using Swim.Simulation.Backups;
 using Swim.Simulation.Tests.History;
 using Xunit;

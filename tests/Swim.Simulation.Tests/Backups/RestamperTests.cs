@@ -1,8 +1,6 @@
-using Swim.Core.Backups;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Tests.History;
 using Xunit;

@@ -1,12 +1,9 @@
 using System.Text;
-using Swim.Core.Backups;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Repair;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
+using Swim.Core.Replication;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Backups;
 using Swim.Simulation.Entities;
 using Swim.Simulation.Methods;

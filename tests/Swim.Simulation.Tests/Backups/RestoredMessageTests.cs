@@ -1,11 +1,10 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Backups;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Repair;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Replication;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Backups;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Tests.History;

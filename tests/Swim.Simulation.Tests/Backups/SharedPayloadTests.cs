@@ -1,6 +1,6 @@
-using Swim.Core.Backups;
 using Swim.Core.Contract;
-using Swim.Core.Replication.Packs;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Simulation.Tests.History;
 using Xunit;
 

@@ -1,9 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Handoff;
-using Swim.Core.Replication.Repair;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Simulation.Checkers;
 using Xunit;
 

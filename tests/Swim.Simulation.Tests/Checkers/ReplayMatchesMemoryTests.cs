@@ -1,7 +1,5 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Checkers.Replay;
 using Swim.Simulation.Nodes;
 using Xunit;
@@ -16,14 +14,14 @@ public sealed class ReplayMatchesMemoryTests
     private readonly Bucket _replayed = new(0);
 
     [Theory, InlineData(CellKind.Trace), InlineData(CellKind.Tombstone)]
-    public void A_lost_cell_is_reported(CellKind kind)
+    internal void A_lost_cell_is_reported(CellKind kind)
     {
         _held.Merge(CellOf(kind));
         AssertDifference("replay loses the cell");
     }
 
     [Theory, InlineData(CellKind.Trace), InlineData(CellKind.Tombstone)]
-    public void An_extra_cell_is_reported(CellKind kind)
+    internal void An_extra_cell_is_reported(CellKind kind)
     {
         _replayed.Merge(CellOf(kind));
         AssertDifference("not in memory");

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Simulation.Disk;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Simulation.Disk;
 using Xunit;
 

@@ -1,10 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Sealing;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Simulation.Tests.Backups;
 using Xunit;
 using static Swim.Simulation.Tests.History.SealingCluster;

@@ -1,9 +1,9 @@
 using System.Text;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Packs;
-using Swim.Core.Runs;
+using Swim.Core.Replication;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Xunit;
 using static Swim.Simulation.Tests.History.SealingCluster;
 

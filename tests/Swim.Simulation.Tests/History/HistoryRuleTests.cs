@@ -1,11 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Handoff;
-using Swim.Core.Runs;
+using Swim.Core.Replication;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Time;
 using Xunit;
 using static Swim.Simulation.Tests.History.SealingCluster;

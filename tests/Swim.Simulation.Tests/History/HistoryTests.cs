@@ -1,11 +1,9 @@
 using Swim.Core.Api;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Sealing;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Scenarios;
 using Xunit;
 using static Swim.Simulation.Tests.History.SealingCluster;

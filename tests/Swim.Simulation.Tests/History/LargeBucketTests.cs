@@ -1,9 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Packs;
-using Swim.Core.Replication.Repair;
+using Swim.Core.State;
 using Xunit;
 using static Swim.Simulation.Tests.History.SealingCluster;
 

@@ -1,12 +1,6 @@
 using MessagePack;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Sealing;
-using Swim.Core.Sealing.Rows;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Simulation.Tests.History;

@@ -1,9 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Xunit;
 using static Swim.Simulation.Tests.History.SealingCluster;
 

@@ -1,16 +1,10 @@
 using System.Text;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Packs;
-using Swim.Core.Replication.Push;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Swim.Simulation.Nodes;
 using Xunit;
 

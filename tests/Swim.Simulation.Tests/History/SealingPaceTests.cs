@@ -1,4 +1,4 @@
-using Swim.Core.Replication.Packs;
+using Swim.Core.Replication;
 using Xunit;
 using static Swim.Simulation.Tests.History.SealingCluster;
 

@@ -1,7 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Packs;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Simulation.Nodes;
 using Xunit;
 using static Swim.Simulation.Tests.History.SealingCluster;

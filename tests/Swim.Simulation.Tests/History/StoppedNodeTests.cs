@@ -1,15 +1,7 @@
-using Swim.Core.Backups;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Packs;
-using Swim.Core.Replication.Repair;
-using Swim.Core.Sealing;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Core.Tests.Replication;
 using Swim.Core.Workflows;
 using Swim.Simulation.Nodes;

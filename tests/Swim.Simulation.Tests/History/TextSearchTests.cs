@@ -1,11 +1,8 @@
 using System.Collections;
 using System.Text;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Sealing;
-using Swim.Core.Sealing.Rows;
+using Swim.Core.State;
 using Xunit;
 using static Swim.Simulation.Tests.History.SealingCluster;
 

@@ -1,7 +1,6 @@
-using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Sealing;
+using Swim.Core.State;
 using Swim.Simulation.Tests.Backups;
 using Xunit;
 using static Swim.Simulation.Tests.History.SealingCluster;

@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Reflection;
-using Swim.Core.Cells;
+using Swim.Core.State;
 using Swim.Simulation.Nodes;
 
 namespace Swim.Simulation.Tests.Leaks;

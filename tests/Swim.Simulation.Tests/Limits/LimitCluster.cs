@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Core.Workflows;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Limits;

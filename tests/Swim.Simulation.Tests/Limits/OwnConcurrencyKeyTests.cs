@@ -1,4 +1,4 @@
-using Swim.Core.Pools;
+using Swim.Core.Scheduling;
 using Swim.Core.Workflows;
 using Swim.Simulation.Limits;
 using Xunit;

@@ -1,7 +1,6 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Methods;
 using Xunit;

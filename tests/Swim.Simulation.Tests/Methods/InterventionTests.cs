@@ -1,8 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Methods;
 using Swim.Simulation.Network;

@@ -1,8 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Checkers.Methods;
 using Swim.Simulation.Checkers.Sagas;

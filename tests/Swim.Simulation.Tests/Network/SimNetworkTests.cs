@@ -32,7 +32,7 @@ public sealed class SimNetworkTests
     [Theory]
     [InlineData(StreamManner.Breaks)]
     [InlineData(StreamManner.Holds)]
-    public void A_stream_keeps_every_frame_in_order_whatever_the_weather(StreamManner manner)
+    internal void A_stream_keeps_every_frame_in_order_whatever_the_weather(StreamManner manner)
     {
         (_network.Conditions, _network.Manner) = (Wild, manner);
         for (var i = 0; i < 200; i++) _network.SendFrame(0, 1, PeerLane.State, Bytes(i));
@@ -56,7 +56,7 @@ public sealed class SimNetworkTests
         _network.SendDatagram(0, 1, Bytes(1));
         _network.SendDatagram(1, 0, Bytes(2));
         Run(1);
-        _network.Cuts.Mend([0], [1]);
+        _network.Cuts.Heal([0], [1]);
         _network.SendDatagram(0, 1, Bytes(3));
         Run(1);
         Assert.Equal([3], _boxes[1].Datagrams);
@@ -66,14 +66,14 @@ public sealed class SimNetworkTests
     [Theory]
     [InlineData(StreamManner.Breaks, new[] { 3 })]
     [InlineData(StreamManner.Holds, new[] { 1, 2, 3 })]
-    public void A_short_cut_loses_or_delays_what_a_stream_carries(StreamManner manner, int[] expected)
+    internal void A_short_cut_loses_or_delays_what_a_stream_carries(StreamManner manner, int[] expected)
     {
         _network.Manner = manner;
         _network.Cuts.Cut([0], [1]);
         _network.SendFrame(0, 1, PeerLane.State, Bytes(1));
         _network.SendFrame(0, 1, PeerLane.State, Bytes(2));
         Run(1);
-        _network.Cuts.Mend([0], [1]);
+        _network.Cuts.Heal([0], [1]);
         _network.SendFrame(0, 1, PeerLane.State, Bytes(3));
         Run(1);
         Assert.Equal(expected, _boxes[1].Frames);

@@ -2,7 +2,7 @@ using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
+using Swim.Core.Replication;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Faults;

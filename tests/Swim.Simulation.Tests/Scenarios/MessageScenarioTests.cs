@@ -1,5 +1,5 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.State;
 using Swim.Simulation.Entities;
 using Swim.Simulation.Messages;
 using Swim.Simulation.Methods;

@@ -1,7 +1,7 @@
 using System.Text;
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Tests.Backups;
 using Swim.Simulation.Tests.History;

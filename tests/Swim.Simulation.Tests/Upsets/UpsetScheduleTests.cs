@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Schedules;
+using Swim.Core.Workflows;
 using Swim.Simulation.Tests.History;
 using Xunit;
 
@@ -72,7 +72,7 @@ public sealed class UpsetScheduleTests
     [InlineData(1, 999, OverlapPolicy.CancelRunning), InlineData(2, 999, OverlapPolicy.CancelRunning)]
     [InlineData(5, 999, OverlapPolicy.CancelRunning), InlineData(10, 999, OverlapPolicy.CancelRunning)]
     [Trait("Speed", "Long")]
-    public void A_short_stop_leaves_no_backlog_for_a_slow_job(int period, int takes, OverlapPolicy overlap = OverlapPolicy.Skip)
+    internal void A_short_stop_leaves_no_backlog_for_a_slow_job(int period, int takes, OverlapPolicy overlap = OverlapPolicy.Skip)
     {
         var cluster = new UpsetCluster(Upset.Restart);
         Save(cluster, $$$"""{"tasks":[{"id":"w","wait_for":{"delay":"{{{takes}}}s"}}]}""", period, overlap);
@@ -84,7 +84,7 @@ public sealed class UpsetScheduleTests
     }
 
     [Theory, InlineData(OverlapPolicy.Skip), InlineData(OverlapPolicy.CancelRunning)]
-    public void A_job_that_is_quicker_than_its_period_finishes_each_tick_of_a_long_stop(OverlapPolicy overlap)
+    internal void A_job_that_is_quicker_than_its_period_finishes_each_tick_of_a_long_stop(OverlapPolicy overlap)
     {
         const string Slow = """
             {"tasks":[{"id":"w","wait_for":{"delay":"2s"}},{"id":"a","depends_on":["w"],"tool":"shop:work"}]}

@@ -1,6 +1,6 @@
-using Swim.Core.Backups;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
 namespace Swim.Simulation.Backups;
 

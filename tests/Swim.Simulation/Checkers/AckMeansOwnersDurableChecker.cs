@@ -1,7 +1,7 @@
 using Swim.Core.Api;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;

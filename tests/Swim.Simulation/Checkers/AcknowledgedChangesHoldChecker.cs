@@ -1,8 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 using Swim.Simulation.Evidence;
 
 namespace Swim.Simulation.Checkers;

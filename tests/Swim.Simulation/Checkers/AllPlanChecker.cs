@@ -1,7 +1,7 @@
 namespace Swim.Simulation.Checkers;
 
 /// <summary>Every node that runs serves and plans: it has exchanged state with all others. One whose clock is off leaves that to them.</summary>
-public sealed class AllPlanChecker : IChecker
+internal sealed class AllPlanChecker : IChecker
 {
     /// <inheritdoc/>
     public string Name => "AllPlan";

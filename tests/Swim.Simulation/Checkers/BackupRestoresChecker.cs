@@ -1,7 +1,7 @@
 using System.Text;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
+using Swim.Core.Workflows;
 using Swim.Simulation.Backups;
 using Swim.Simulation.Entities;
 using Swim.Simulation.Everything;

@@ -1,8 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Checkers.Schedules;
 using Swim.Simulation.Nodes;
 

@@ -1,5 +1,4 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
+using Swim.Core.State;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Workloads;
 

@@ -3,7 +3,7 @@ using Swim.Core.Membership;
 namespace Swim.Simulation.Checkers;
 
 /// <summary>Every node that is down is Dead to every node that runs: strong completeness. Measures how long it took.</summary>
-public sealed class CrashedFoundByAllChecker : IChecker
+internal sealed class CrashedFoundByAllChecker : IChecker
 {
     /// <inheritdoc/>
     public string Name => "CrashedFoundByAll";

@@ -1,5 +1,5 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning;
+using Swim.Core.Scheduling;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;

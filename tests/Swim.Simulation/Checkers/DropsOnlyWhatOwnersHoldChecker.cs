@@ -1,6 +1,5 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Checkers.Schedules;
 using Swim.Simulation.Workloads;
 

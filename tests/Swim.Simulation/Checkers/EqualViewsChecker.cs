@@ -1,7 +1,7 @@
 namespace Swim.Simulation.Checkers;
 
 /// <summary>All nodes that run hold the same records of the same members: equal fingerprints.</summary>
-public sealed class EqualViewsChecker : IChecker
+internal sealed class EqualViewsChecker : IChecker
 {
     /// <inheritdoc/>
     public string Name => "EqualViews";

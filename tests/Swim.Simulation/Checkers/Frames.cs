@@ -1,8 +1,6 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Replication.Gossip;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
+using Swim.Core.Replication;
+using Swim.Core.State;
 
 namespace Swim.Simulation.Checkers;
 

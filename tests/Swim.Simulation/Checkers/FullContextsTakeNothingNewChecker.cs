@@ -1,5 +1,5 @@
 using MessagePack;
-using Swim.Core.Cells;
+using Swim.Core.State;
 
 namespace Swim.Simulation.Checkers;
 

@@ -3,7 +3,7 @@ using Swim.Core.Membership;
 namespace Swim.Simulation.Checkers;
 
 /// <summary>Every node that runs is ready and holds every node that runs for Alive: joining ends, and the detector is accurate in the end.</summary>
-public sealed class FullViewChecker : IChecker
+internal sealed class FullViewChecker : IChecker
 {
     /// <inheritdoc/>
     public string Name => "FullView";

@@ -1,7 +1,6 @@
 using MessagePack;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;

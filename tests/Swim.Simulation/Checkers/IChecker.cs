@@ -3,7 +3,7 @@ namespace Swim.Simulation.Checkers;
 /// <summary>
 /// One promise, looked at from outside the nodes. A checker never changes what happens, so a run has the same trace with and without it.
 /// </summary>
-public interface IChecker
+internal interface IChecker
 {
     /// <summary>The name of the promise, as the design names it.</summary>
     string Name { get; }

@@ -1,5 +1,5 @@
 using Swim.Core.Contract;
-using Swim.Core.Runs;
+using Swim.Core.Workflows;
 using Swim.Simulation.Workers;
 
 namespace Swim.Simulation.Checkers;

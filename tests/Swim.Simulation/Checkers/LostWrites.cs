@@ -1,4 +1,4 @@
-using Swim.Core.Crdt;
+using Swim.Core.State;
 
 namespace Swim.Simulation.Checkers;
 

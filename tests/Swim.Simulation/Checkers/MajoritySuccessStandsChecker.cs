@@ -1,7 +1,6 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Evidence;
 
 namespace Swim.Simulation.Checkers;

@@ -1,10 +1,9 @@
 using System.Buffers;
 using MessagePack;
-using Swim.Core.Api.Wire;
-using Swim.Core.Cells;
+using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 using Swim.Simulation.Workloads;
 

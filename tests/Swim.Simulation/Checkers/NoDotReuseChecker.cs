@@ -1,6 +1,5 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
+using Swim.Core.State;
 
 namespace Swim.Simulation.Checkers;
 

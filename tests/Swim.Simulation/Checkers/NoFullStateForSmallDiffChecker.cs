@@ -1,7 +1,6 @@
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Replication.Handoff;
-using Swim.Core.Replication.Repair;
+using Swim.Core.Replication;
+using Swim.Core.State;
 
 namespace Swim.Simulation.Checkers;
 

@@ -1,9 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Kernel;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Evidence;
 using Swim.Simulation.Nodes;
 
@@ -16,7 +14,7 @@ namespace Swim.Simulation.Checkers;
 internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
 {
     private static readonly TimeSpan SyncedWithin = TimeSpan.FromSeconds(1);
-    private readonly Dictionary<(int Node, WorkflowId Workflow), (HlcTimestamp Stamp, long SinceTicks, Placement? Members)> _buried = [];
+    private readonly Dictionary<(int Node, WorkflowId Workflow), (HlcTimestamp Stamp, long SinceTicks, PlacementView? Members)> _buried = [];
     private readonly HashSet<(int Node, WorkflowId Workflow)> _buriedOnFormerDisk = [];
 
     // It holds the time of the last look before each write, since stamps from wrong clocks do not tell the order.
@@ -83,7 +81,7 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
     private static bool MayBeUnreadable(Simulator cluster, ReplicaCore replica, WorkflowCells workflow) =>
         cluster.Evidence.LostWrites(workflow.Id) && replica.FindInMemory(workflow.Bucket)!.Find(workflow.Id) is null;
 
-    private static bool IsOfAnotherCluster(Simulator cluster, Cell cell, Placement? members) => members?.Find(cell.Node) is null
+    private static bool IsOfAnotherCluster(Simulator cluster, Cell cell, PlacementView? members) => members?.Find(cell.Node) is null
         && cluster.Evidence.Writes.Find(cell) is { } write && cluster.Evidence.WasDisrupted(write, cluster.Elapsed, Disruption.Partition);
 
     private long WrittenTicks(Cell cell) => _writtenTicks.GetValueOrDefault((cell.Key.Workflow, cell.Dot));

@@ -1,8 +1,8 @@
 using MessagePack;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Repair;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;

@@ -1,7 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Evidence;
 using Swim.Simulation.Workers;
 using Swim.Simulation.Workloads;

@@ -1,7 +1,7 @@
-using Swim.Core.Cells;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Ring;
-using Swim.Core.Runs;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Nodes;
 
 namespace Swim.Simulation.Checkers;

@@ -1,5 +1,5 @@
 using Swim.Core.Contract;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 
 namespace Swim.Simulation.Checkers;
 

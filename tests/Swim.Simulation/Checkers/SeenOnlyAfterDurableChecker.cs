@@ -1,8 +1,7 @@
 using MessagePack;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Replication.Push;
+using Swim.Core.Replication;
+using Swim.Core.State;
 
 namespace Swim.Simulation.Checkers;
 

@@ -82,7 +82,7 @@ internal abstract class TaskChecker(Workload work) : IChecker, IObserver
 
     protected sealed record Started(int Node, object Life, AttemptId Id, WorkflowDefinition Workflow, TimeSpan At)
     {
-        public Scheduling Scheduling => Workflow.Tasks[Id.Task].Scheduling;
+        public SchedulingSettings Scheduling => Workflow.Tasks[Id.Task].Scheduling;
 
         public override string ToString() => $"attempt {Id.Attempt} of task {Id.Task} of {Id.Workflow} on n{Node}";
     }

@@ -1,6 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Checkers.Entities;
 using Swim.Simulation.Methods;
@@ -19,7 +20,7 @@ internal static class EntitiesScenario
     // These are the writes of a handover, and those that race it.
     private static readonly CellKind[] Aims =
     [
-        CellKind.JournalEntry, CellKind.FirmEntry, CellKind.Definition, CellKind.Definition, CellKind.Event, CellKind.Event,
+        CellKind.JournalEntry, CellKind.CommitMarker, CellKind.Definition, CellKind.Definition, CellKind.Event, CellKind.Event,
         CellKind.Successor, CellKind.Successor, CellKind.Released, CellKind.PhaseEntered, CellKind.Tombstone,
     ];
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Lies;
 using Swim.Simulation.Methods;

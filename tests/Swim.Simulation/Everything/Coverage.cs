@@ -1,8 +1,7 @@
-using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Repair;
+using Swim.Core.State;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Nodes;
 

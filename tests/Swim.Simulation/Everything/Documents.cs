@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Outside;

@@ -1,8 +1,8 @@
-using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Flows;

@@ -1,7 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Packs;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Scenarios;
 
 namespace Swim.Simulation.Everything;

@@ -78,7 +78,7 @@ internal sealed class RecipeFaults(Recipe recipe)
             Feature.Isolation when draw.Nodes > 1 && draw.Window(25, 75) is var (from, duration) =>
                 ServiceFault.Isolate(draw with { Nodes = recipe.Nodes + recipe.Spares }, from, duration),
             Feature.BrokenLinks when draw.Nodes > 1 => BrokenLinks(draw, node),
-            Feature.SlowLinks when draw.Nodes > 1 => new PartialFailure(node, recipe.Nodes + recipe.Spares, at, length).PlanSlowLinks(draw),
+            Feature.SlowLinks when draw.Nodes > 1 => new Faults.PartialFailure(node, recipe.Nodes + recipe.Spares, at, length).PlanSlowLinks(draw),
             _ => draw.Plan,
         };
     }
@@ -130,7 +130,7 @@ internal sealed class RecipeFaults(Recipe recipe)
     private FaultPlan BrokenLinks(FaultDraw draw, int node)
     {
         var (at, length) = draw.Window(28, 80);
-        var failure = new PartialFailure(node, recipe.Nodes + recipe.Spares, at, length);
+        var failure = new Faults.PartialFailure(node, recipe.Nodes + recipe.Spares, at, length);
         var kinds = Enum.GetValues<PartialFailureKind>();
         return recipe.Has(Feature.ClockCorrection) && draw.Prng.Chance(500)
             ? failure.PlanRejectedClock(draw.Plan, TimeSpan.FromHours(1))

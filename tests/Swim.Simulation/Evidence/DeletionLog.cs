@@ -1,9 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Nodes;
 

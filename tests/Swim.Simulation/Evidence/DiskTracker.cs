@@ -1,7 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Nodes;
 

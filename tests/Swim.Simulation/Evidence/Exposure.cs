@@ -1,4 +1,4 @@
-using Swim.Core.Clocks;
+using Swim.Core.State;
 
 namespace Swim.Simulation.Evidence;
 

@@ -1,6 +1,6 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Checkers;
 
 namespace Swim.Simulation.Evidence;

@@ -1,9 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Kernel;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
 namespace Swim.Simulation.Evidence;
@@ -88,7 +87,7 @@ internal sealed class WriteHistory(Simulator cluster) : IObserver
         where TValue : new() => dictionary.TryGetValue(key, out var value) ? value : dictionary[key] = new TValue();
 
     // One of two owners decides alone after the other has shut down gracefully.
-    private static bool IsQuorumOfOne(Placement placement, int bucket) => placement.Map.HomeOwners(bucket) switch
+    private static bool IsQuorumOfOne(PlacementView placement, int bucket) => placement.Map.HomeOwners(bucket) switch
     {
         [var one, var other] => placement.Find(one)?.Meta.IsDraining == true || placement.Find(other)?.Meta.IsDraining == true,
         var owners => owners.Length < 2,

@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using Swim.Core.Api;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Nodes;

@@ -1,8 +1,7 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Execution.Workers;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Contract;
+using Swim.Core.Scheduling;
+using Swim.Core.Workflows;
 using Swim.Simulation.Methods;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Workers;

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Time;
 using Swim.Simulation.Workloads;

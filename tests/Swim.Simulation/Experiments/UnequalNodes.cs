@@ -1,4 +1,4 @@
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 
 namespace Swim.Simulation.Experiments;
 

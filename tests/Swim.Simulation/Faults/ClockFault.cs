@@ -1,7 +1,7 @@
 namespace Swim.Simulation.Faults;
 
 /// <summary>Somebody sets the wall clock of a machine: it is so far ahead from now on, or behind where negative. Nothing sets it right again but another.</summary>
-public sealed record ClockFault(int Node, TimeSpan Ahead) : Fault
+internal sealed record ClockFault(int Node, TimeSpan Ahead) : Fault
 {
     private const double SecondsMax = 8;
 
@@ -23,7 +23,7 @@ public sealed record ClockFault(int Node, TimeSpan Ahead) : Fault
 }
 
 /// <summary>The clocks of a machine run too fast from now on, by so many millionths, or too slowly where negative.</summary>
-public sealed record DriftFault(int Node, long Ppm) : Fault
+internal sealed record DriftFault(int Node, long Ppm) : Fault
 {
     private const int PpmMax = 20_000;
     private const int SecondsMax = 20;

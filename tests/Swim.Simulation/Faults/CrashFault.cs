@@ -1,7 +1,7 @@
 namespace Swim.Simulation.Faults;
 
 /// <summary>A process ends without warning; with the power, what its disk had not synced may go too or be torn.</summary>
-public sealed record CrashFault(int Node, bool LosesPower) : Fault
+internal sealed record CrashFault(int Node, bool LosesPower) : Fault
 {
     /// <summary>Some nodes crash, now and then, and come back.</summary>
     internal static FaultKind Kind { get; } = new("crash", 700, static nodes => nodes / 3, static draw =>
@@ -31,7 +31,7 @@ public sealed record CrashFault(int Node, bool LosesPower) : Fault
 }
 
 /// <summary>A crashed node comes back with its disk.</summary>
-public sealed record RestartFault(int Node) : Fault
+internal sealed record RestartFault(int Node) : Fault
 {
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;

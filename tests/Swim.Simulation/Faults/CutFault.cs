@@ -3,7 +3,7 @@ using Swim.Simulation.Network;
 namespace Swim.Simulation.Faults;
 
 /// <summary>Nothing gets from the one side to the other any more.</summary>
-public sealed record CutFault(IReadOnlyList<int> From, IReadOnlyList<int> To) : Fault
+internal sealed record CutFault(IReadOnlyList<int> From, IReadOnlyList<int> To) : Fault
 {
     /// <summary>True: no packets get through, but streams and calls do.</summary>
     public bool OnlyPackets { get; init; }
@@ -54,7 +54,7 @@ public sealed record CutFault(IReadOnlyList<int> From, IReadOnlyList<int> To) : 
 }
 
 /// <summary>One <see cref="CutFault"/> of the same sides is over.</summary>
-public sealed record MendFault(IReadOnlyList<int> From, IReadOnlyList<int> To) : Fault
+internal sealed record MendFault(IReadOnlyList<int> From, IReadOnlyList<int> To) : Fault
 {
     /// <summary>As in <see cref="CutFault.OnlyPackets"/>.</summary>
     public bool OnlyPackets { get; init; }
@@ -62,5 +62,5 @@ public sealed record MendFault(IReadOnlyList<int> From, IReadOnlyList<int> To) :
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Cuts.Within(From, To, nodes) is var (from, to) ? this with { From = from, To = to } : null;
 
-    internal override void Inject(Simulator cluster) => CutFault.Of(cluster.Network, OnlyPackets).Mend(From, To);
+    internal override void Inject(Simulator cluster) => CutFault.Of(cluster.Network, OnlyPackets).Heal(From, To);
 }

@@ -1,4 +1,4 @@
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Simulation.Disk;
 using Swim.Simulation.Nodes;
 

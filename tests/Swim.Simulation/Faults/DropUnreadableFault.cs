@@ -1,4 +1,4 @@
-using Swim.Core.Sealing;
+using Swim.Core.State;
 
 namespace Swim.Simulation.Faults;
 

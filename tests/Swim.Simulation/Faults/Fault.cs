@@ -1,7 +1,7 @@
 namespace Swim.Simulation.Faults;
 
 /// <summary>Something that befalls the cluster from outside, at one moment. Each has a file of its own, with the kind that draws it.</summary>
-public abstract record Fault
+internal abstract record Fault
 {
     /// <summary>How far it sets a clock off, at most.</summary>
     internal virtual TimeSpan Skew => TimeSpan.Zero;

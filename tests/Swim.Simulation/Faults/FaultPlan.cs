@@ -7,7 +7,7 @@ namespace Swim.Simulation.Faults;
 /// What befalls a cluster and when. Written by hand or drawn from a seed (<see cref="FaultMix"/>). An entry is what is left out as a
 /// whole when a run is made smaller: a fault with its end.
 /// </summary>
-public sealed class FaultPlan
+internal sealed class FaultPlan
 {
     private readonly List<IReadOnlyList<(TimeSpan At, Fault Fault)>> _entries = [];
 

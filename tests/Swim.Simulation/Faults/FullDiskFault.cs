@@ -1,7 +1,7 @@
 namespace Swim.Simulation.Faults;
 
 /// <summary>A node's disk has room for so many bytes more and no others, from now on; null: as many as ever.</summary>
-public sealed record FullDiskFault(int Node, int? Room) : Fault
+internal sealed record FullDiskFault(int Node, int? Room) : Fault
 {
     private const int RoomMax = 4 << 10;
 

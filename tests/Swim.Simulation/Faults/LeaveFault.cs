@@ -3,7 +3,7 @@ namespace Swim.Simulation.Faults;
 /// <summary>
 /// A node is told to leave the cluster: it hands over what it holds, and ends. Nothing happens where too few others would stay.
 /// </summary>
-public sealed record LeaveFault(int Node) : Fault
+internal sealed record LeaveFault(int Node) : Fault
 {
     /// <summary>So many others must stay.</summary>
     internal int StayMin { get; init; } = 3;
@@ -26,7 +26,7 @@ public sealed record LeaveFault(int Node) : Fault
 }
 
 /// <summary>Until a <see cref="JoinFault"/> there is no such machine. Planned for the start of a run.</summary>
-public sealed record AbsentFault(int Node) : Fault
+internal sealed record AbsentFault(int Node) : Fault
 {
     /// <summary>Some nodes, none of the seeds, come late.</summary>
     internal static FaultKind Late { get; } = new("late", 250, static nodes => nodes / 4, static draw =>
@@ -44,7 +44,7 @@ public sealed record AbsentFault(int Node) : Fault
 }
 
 /// <summary>A machine that was absent is there, and starts.</summary>
-public sealed record JoinFault(int Node) : Fault
+internal sealed record JoinFault(int Node) : Fault
 {
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;

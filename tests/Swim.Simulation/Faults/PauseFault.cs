@@ -1,7 +1,7 @@
 namespace Swim.Simulation.Faults;
 
 /// <summary>A process stands still for a while and then goes on as if nothing had been.</summary>
-public sealed record PauseFault(int Node, TimeSpan Duration) : Fault
+internal sealed record PauseFault(int Node, TimeSpan Duration) : Fault
 {
     /// <summary>Some nodes stand still, up to as long as it takes to be held for dead.</summary>
     internal static FaultKind Kind { get; } = new("pause", 400, static nodes => nodes / 4, static draw =>

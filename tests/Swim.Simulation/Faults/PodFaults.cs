@@ -1,13 +1,13 @@
 namespace Swim.Simulation.Faults;
 
 /// <summary>Every pod is replaced, so many times over.</summary>
-public sealed record RolloutFault(int Times) : Fault
+internal sealed record RolloutFault(int Times) : Fault
 {
     internal override void Inject(Simulator cluster) => cluster.Deployment!.RollOut(Times);
 }
 
 /// <summary>All pods are stopped at once, and their successors start within so long.</summary>
-public sealed record DeletePodsFault(TimeSpan StartWithin) : Fault
+internal sealed record DeletePodsFault(TimeSpan StartWithin) : Fault
 {
     internal override void Inject(Simulator cluster)
     {
@@ -17,19 +17,19 @@ public sealed record DeletePodsFault(TimeSpan StartWithin) : Fault
 }
 
 /// <summary>One pod more is started.</summary>
-public sealed record AddPodFault : Fault
+internal sealed record AddPodFault : Fault
 {
     internal override void Inject(Simulator cluster) => cluster.Deployment!.Add();
 }
 
 /// <summary>The oldest pod is lost with its machine, and replaced. The platform drops it <paramref name="ListedFor"/> later.</summary>
-public sealed record LosePodFault(TimeSpan ListedFor) : Fault
+internal sealed record LosePodFault(TimeSpan ListedFor) : Fault
 {
     internal override void Inject(Simulator cluster) => cluster.Deployment!.Lose(ListedFor);
 }
 
 /// <summary>The machines with even numbers and those with odd ones do not hear each other until the heal, whenever they start.</summary>
-public sealed record SplitPodsFault : Fault
+internal sealed record SplitPodsFault : Fault
 {
     internal override void Inject(Simulator cluster)
     {

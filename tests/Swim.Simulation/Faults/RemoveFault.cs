@@ -8,7 +8,7 @@ namespace Swim.Simulation.Faults;
 /// An operator removes a node: asks one of <paramref name="Askable"/> after the other, until one says that it is done. The node must be held
 /// for dead by then, or the refusal makes the operator wait.
 /// </summary>
-public sealed record RemoveFault(int Node, IReadOnlyList<int> Askable, bool Force) : Fault
+internal sealed record RemoveFault(int Node, IReadOnlyList<int> Askable, bool Force) : Fault
 {
     private const int TriesMax = 40;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);

@@ -1,5 +1,4 @@
-using Swim.Core.Backups;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Simulation.Nodes;
 
 namespace Swim.Simulation.Faults;

@@ -1,7 +1,7 @@
 namespace Swim.Simulation.Faults;
 
 /// <summary>Somebody copies what is on a node's disk, as if the power failed at that moment.</summary>
-public sealed record BackupFault(int Node) : Fault
+internal sealed record BackupFault(int Node) : Fault
 {
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
@@ -9,7 +9,7 @@ public sealed record BackupFault(int Node) : Fault
 }
 
 /// <summary>A node's disk is set back to its last <see cref="BackupFault"/>; the process, if it runs, ends.</summary>
-public sealed record RestoreFault(int Node) : Fault
+internal sealed record RestoreFault(int Node) : Fault
 {
     /// <summary>A node comes back with what its disk had seconds ago: with fewer writes of its own than others have seen.</summary>
     internal static FaultKind Kind { get; } = new("restore", 200, static _ => 2, static draw =>

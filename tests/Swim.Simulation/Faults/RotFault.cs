@@ -1,7 +1,7 @@
 namespace Swim.Simulation.Faults;
 
 /// <summary>Bits flip in a node's history files while it runs, or one of them is gone.</summary>
-public sealed record RotFault(int Node) : Fault
+internal sealed record RotFault(int Node) : Fault
 {
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;

@@ -1,7 +1,7 @@
 namespace Swim.Simulation.Faults;
 
 /// <summary>A node's disk takes up to so long for a sync, from now on; zero: as long as it always did.</summary>
-public sealed record SlowDiskFault(int Node, TimeSpan SyncMax) : Fault
+internal sealed record SlowDiskFault(int Node, TimeSpan SyncMax) : Fault
 {
     /// <summary>Some disks are slow for a while: 10 ms to 2 s for a sync.</summary>
     internal static FaultKind Kind { get; } = new("slow-disk", 250, static nodes => nodes / 3, static draw =>

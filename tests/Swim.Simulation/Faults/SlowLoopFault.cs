@@ -3,7 +3,7 @@ namespace Swim.Simulation.Faults;
 /// <summary>
 /// From now on a node's state loop takes each frame so much later, as on a starved machine; zero: at once. Its membership is not slowed.
 /// </summary>
-public sealed record SlowLoopFault(int Node, TimeSpan Delay) : Fault
+internal sealed record SlowLoopFault(int Node, TimeSpan Delay) : Fault
 {
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 

@@ -6,7 +6,7 @@ namespace Swim.Simulation.Faults;
 /// <summary>
 /// From its next start, a node runs a release with that language level. With the next release, it leaves raising the level to an operator.
 /// </summary>
-public sealed record UpgradeFault(int Node, int Level) : Fault
+internal sealed record UpgradeFault(int Node, int Level) : Fault
 {
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;

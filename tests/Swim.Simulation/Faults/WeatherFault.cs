@@ -4,7 +4,7 @@ using Swim.Simulation.Network;
 namespace Swim.Simulation.Faults;
 
 /// <summary>From now on every link behaves otherwise.</summary>
-public sealed record WeatherFault(LinkConditions Conditions, StreamManner Manner) : Fault
+internal sealed record WeatherFault(LinkConditions Conditions, StreamManner Manner) : Fault
 {
     /// <summary>Loss, doubling, delay and reordering from the start of the faults on, in every run: each of them there or not.</summary>
     internal static FaultKind Kind { get; } = new("weather", 1_000, static _ => 1, static draw =>

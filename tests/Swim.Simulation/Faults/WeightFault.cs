@@ -1,7 +1,7 @@
 namespace Swim.Simulation.Faults;
 
 /// <summary>A node gets another weight, and with it another share of the state.</summary>
-public sealed record WeightFault(int Node, int Weight) : Fault
+internal sealed record WeightFault(int Node, int Weight) : Fault
 {
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;

@@ -1,7 +1,7 @@
 namespace Swim.Simulation.Faults;
 
 /// <summary>A machine's disk is replaced by an empty one; the process, if it runs, ends.</summary>
-public sealed record WipeFault(int Node) : Fault
+internal sealed record WipeFault(int Node) : Fault
 {
     /// <summary>A node loses its disk and comes back with nothing but its id.</summary>
     internal static FaultKind Kind { get; } = new("wipe", 200, static _ => 2, static draw =>

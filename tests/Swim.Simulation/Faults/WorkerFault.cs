@@ -1,7 +1,7 @@
 namespace Swim.Simulation.Faults;
 
 /// <summary>A worker is killed, or its stream goes silent. It connects again after <paramref name="Away"/>.</summary>
-public sealed record WorkerFault(int Worker, bool IsKilled, TimeSpan Away) : Fault
+internal sealed record WorkerFault(int Worker, bool IsKilled, TimeSpan Away) : Fault
 {
     /// <inheritdoc/>
     internal override void Inject(Simulator cluster)

@@ -1,9 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Time;
 using Swim.Simulation.Workloads;
 

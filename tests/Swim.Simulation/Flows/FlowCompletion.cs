@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
+using Swim.Core.State;
 
 namespace Swim.Simulation.Flows;
 

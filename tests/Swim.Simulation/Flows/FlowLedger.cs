@@ -1,15 +1,13 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Evidence;
 using Swim.Simulation.Workers;
 using Swim.Simulation.Workloads;
-using TaskStatus = Swim.Core.Crdt.TaskStatus;
+using TaskStatus = Swim.Core.State.TaskStatus;
 
 namespace Swim.Simulation.Flows;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
 namespace Swim.Simulation.Flows;
 

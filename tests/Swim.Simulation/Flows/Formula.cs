@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 
 namespace Swim.Simulation.Flows;
 

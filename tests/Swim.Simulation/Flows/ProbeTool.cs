@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 
 namespace Swim.Simulation.Flows;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Scheduling;
+using Swim.Core.Workflows;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Flows;

@@ -1,10 +1,8 @@
 using System.Text;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
-using Swim.Core.Consensus;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Crdt;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Simulation.Entities;
 using Swim.Simulation.Methods;
 
@@ -36,8 +34,8 @@ internal sealed class JournalLies(Prng prng)
             : BodyOf(entry.Id, [.. entries.Select(one => StoredDecision.Of(root, one))]);
         var blob = Blob.Of(body);
         var chunks = Enumerable.Range(0, blob.ChunkCount).Select(at => Of(CellKind.Chunk, blob.KeyOf(at), Blob.ChunkOf(body, at).ToArray()));
-        var register = prng.Pick([default, term.Key with { C = prng.Number() }, .. root.OfKind(CellKind.FirmEntry).Select(KeyOf)]);
-        Lie[] lies = [Of(CellKind.JournalEntry, entry.Key, entry.Encode(blob)), Of(CellKind.FirmEntry, register, CommittedEntry.Encode(entry))];
+        var register = prng.Pick([default, term.Key with { C = prng.Number() }, .. root.OfKind(CellKind.CommitMarker).Select(KeyOf)]);
+        Lie[] lies = [Of(CellKind.JournalEntry, entry.Key, entry.Encode(blob)), Of(CellKind.CommitMarker, register, CommittedEntry.Encode(entry))];
         return [.. lies.Concat(chunks).Where(_ => prng.Chance(800))];
 
         Lie Of(CellKind kind, Subkey subkey, byte[] payload) => new(new CellKey(root.Id, kind, subkey), payload);

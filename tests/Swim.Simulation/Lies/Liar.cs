@@ -1,12 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Consensus;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Gossip;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
+using Swim.Core.State;
 using Swim.Simulation.Network;
 using Swim.Simulation.Time;
 

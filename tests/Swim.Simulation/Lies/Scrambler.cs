@@ -1,7 +1,7 @@
 using System.Text;
 using MessagePack;
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
 namespace Swim.Simulation.Lies;
 

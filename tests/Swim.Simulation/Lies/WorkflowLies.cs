@@ -1,9 +1,8 @@
 using System.Text;
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
-using TaskStatus = Swim.Core.Crdt.TaskStatus;
+using Swim.Core.State;
+using Swim.Core.Workflows;
+using TaskStatus = Swim.Core.State.TaskStatus;
 
 namespace Swim.Simulation.Lies;
 
@@ -24,7 +23,7 @@ internal sealed class WorkflowLies(Prng prng, WorkflowCells cells, IReadOnlyList
         var ids = new List<WorkflowId>();
         for (var left = prng.Chance(6) ? 400 : 1 + prng.Next(2); left > 0; left--)
         {
-            var place = Core.Cells.Lineage.PlaceOf(lineage.Parent, lineage.Task, lineage.Round);
+            var place = Core.State.Lineage.PlaceOf(lineage.Parent, lineage.Task, lineage.Round);
             var id = new WorkflowId(Buckets.BucketOf(place) == cells.Bucket ? place : cells.Id.Place, prng.NextUInt64());
             lies.AddRange(model.All.Where(IsFounding).Select(cell => new Lie(cell.Key with { Workflow = id }, cell.Payload.ToArray())));
             lies.Add(new Lie(new CellKey(id, CellKind.Lineage, default), lineage.Encode()));

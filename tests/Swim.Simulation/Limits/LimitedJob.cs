@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Pools;
+using Swim.Core.Scheduling;
 using Swim.Core.Workflows;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Workloads;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Scheduling;
+using Swim.Core.Workflows;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Workers;
 

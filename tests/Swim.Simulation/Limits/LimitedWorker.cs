@@ -1,6 +1,5 @@
-using Swim.Core.Execution.Workers;
-using Swim.Core.Pools;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Scheduling;
+using Swim.Core.Workflows;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Workers;
 

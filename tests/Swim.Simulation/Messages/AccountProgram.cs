@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 using Swim.Simulation.Entities;
 using Swim.Simulation.Methods;
 

@@ -1,8 +1,7 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Entities;
 using Swim.Simulation.Methods;

@@ -1,5 +1,4 @@
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Entities;

@@ -1,4 +1,4 @@
-using Swim.Core.Cells;
+using Swim.Core.State;
 using Swim.Simulation.Entities;
 using Swim.Simulation.Scenarios;
 
@@ -12,7 +12,7 @@ internal static class MessagesScenario
     // These are the writes of a delivery and of a request's rollback, and those of the handover that races them.
     private static readonly CellKind[] Aims =
     [
-        CellKind.Delivery, CellKind.Delivery, CellKind.Delivery, CellKind.Event, CellKind.Event, CellKind.JournalEntry, CellKind.FirmEntry,
+        CellKind.Delivery, CellKind.Delivery, CellKind.Delivery, CellKind.Event, CellKind.Event, CellKind.JournalEntry, CellKind.CommitMarker,
         CellKind.Definition, CellKind.Successor, CellKind.RecentEventIds, CellKind.Effect, CellKind.SagaVerdict,
     ];
 

@@ -1,4 +1,4 @@
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Simulation.Messages;
 

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Workloads;

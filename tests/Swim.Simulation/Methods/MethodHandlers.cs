@@ -1,9 +1,8 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Scheduling;
+using Swim.Core.Workflows;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Nodes;

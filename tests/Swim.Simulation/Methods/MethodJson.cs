@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 
 namespace Swim.Simulation.Methods;
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Lies;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Workers;

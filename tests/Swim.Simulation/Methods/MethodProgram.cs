@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Workers;
 

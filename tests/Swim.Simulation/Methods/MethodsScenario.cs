@@ -1,6 +1,6 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Checkers.Flow;
 using Swim.Simulation.Checkers.Lies;
@@ -28,7 +28,7 @@ internal static class MethodsScenario
     private static readonly TimeSpan HealAt = 45 * Second;
     private static readonly CellKind[] Aims =
     [
-        CellKind.JournalEntry, CellKind.JournalEntry, CellKind.FirmEntry, CellKind.Term, CellKind.Event, CellKind.Effect, CellKind.Definition,
+        CellKind.JournalEntry, CellKind.JournalEntry, CellKind.CommitMarker, CellKind.Term, CellKind.Event, CellKind.Effect, CellKind.Definition,
         CellKind.PhaseEntered, CellKind.ForcedCancel, CellKind.SagaVerdict,
     ];
 

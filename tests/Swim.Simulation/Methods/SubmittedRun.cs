@@ -1,7 +1,6 @@
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Journals;
+using Swim.Core.Workflows;
 
 namespace Swim.Simulation.Methods;
 

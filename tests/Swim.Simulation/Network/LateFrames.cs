@@ -1,7 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
+using Swim.Core.Replication;
 using Swim.Simulation.Time;
 
 namespace Swim.Simulation.Network;

@@ -1,5 +1,5 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Evidence;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Everything;
@@ -50,7 +50,7 @@ internal sealed class TicksChecker(Simulator simulator, Transcript transcript) :
     public long? FirstOnTime(Simulator cluster)
     {
         // A clock that was set back by a few seconds runs slower until it agrees.
-        var earlyMs = Math.Min(transcript.Skew.TotalMilliseconds, 2 * Operators.LargeStepMs);
+        var earlyMs = Math.Min(transcript.Skew.TotalMilliseconds, 2 * Everything.Operators.LargeStepMs);
         return Ticks().Where(run => run.Call.At > cluster.HealedAt)
             .Where(run => run.Call.TrueMs - run.Ms is var late && late >= -earlyMs && late <= RecoveryChecker.Tolerance.TotalMilliseconds)
             .Select(static run => (long?)run.Ms).FirstOrDefault();

@@ -1,7 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Evidence;
 

@@ -10,7 +10,7 @@ using Swim.Simulation.Shrinking;
 namespace Swim.Simulation.Reports;
 
 /// <summary>What the command line asks for.</summary>
-public sealed record CommandLine
+internal sealed record CommandLine
 {
     private const ulong SeedsMax = 1_000_000;
 

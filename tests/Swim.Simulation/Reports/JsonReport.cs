@@ -4,7 +4,7 @@ using Swim.Simulation.Scenarios;
 namespace Swim.Simulation.Reports;
 
 /// <summary>The one line of JSON for programs.</summary>
-public static class JsonReport
+internal static class JsonReport
 {
     // These invariants are checked together with another one. Programs still find each under its own name.
     private static readonly (string Invariant, string Checker)[] SharedCheckers =

@@ -5,7 +5,7 @@ using Swim.Simulation.Scenarios;
 namespace Swim.Simulation.Reports;
 
 /// <summary>What people read: a line for each run, and for a failed one what was broken and how to see it again.</summary>
-public static class TextReport
+internal static class TextReport
 {
     /// <summary>Writes one run.</summary>
     public static void Write(TextWriter to, RunResult run)

@@ -1,12 +1,10 @@
 using System.Globalization;
 using Swim.Core.Api;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
+using Swim.Core.Replication;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Workers;
 

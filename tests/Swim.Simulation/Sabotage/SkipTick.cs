@@ -1,6 +1,6 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Outside;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Methods;
 using Swim.Simulation.Workers;

@@ -1,5 +1,5 @@
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Ring;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Workloads;

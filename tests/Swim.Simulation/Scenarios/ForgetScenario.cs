@@ -1,5 +1,6 @@
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Workflows;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Network;

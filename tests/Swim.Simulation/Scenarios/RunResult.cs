@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Membership;
-using Swim.Core.Runs;
+using Swim.Core.Workflows;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Evidence;
 using Swim.Simulation.Faults;
@@ -10,7 +10,7 @@ using Swim.Simulation.Workloads;
 namespace Swim.Simulation.Scenarios;
 
 /// <summary>What one run showed. Everything but <see cref="Real"/> is a function of <see cref="Spec"/>.</summary>
-public sealed record RunResult
+internal sealed record RunResult
 {
     /// <summary>Which run.</summary>
     public required RunSpec Spec { get; init; }

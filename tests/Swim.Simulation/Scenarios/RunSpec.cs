@@ -12,7 +12,7 @@ namespace Swim.Simulation.Scenarios;
 /// <param name="Scenario">Which scenario.</param>
 /// <param name="Nodes">How many nodes there are.</param>
 /// <param name="Seed">What everything random comes from.</param>
-public sealed record RunSpec(Scenario Scenario, int Nodes, ulong Seed)
+internal sealed record RunSpec(Scenario Scenario, int Nodes, ulong Seed)
 {
     /// <summary>The number of nodes that the plan is drawn for; those beyond <see cref="Nodes"/> are not there. Null: the same.</summary>
     public int? PlanNodes { get; init; }

@@ -10,7 +10,7 @@ namespace Swim.Simulation.Scenarios;
 /// <param name="Name">As on the command line.</param>
 /// <param name="Summary">What it shows, in one line.</param>
 /// <param name="Plan">Draws the plan from a random source of its own.</param>
-public sealed record Scenario(string Name, string Summary, Func<Prng, int, ScenarioPlan> Plan)
+internal sealed record Scenario(string Name, string Summary, Func<Prng, int, ScenarioPlan> Plan)
 {
     /// <summary>The one that runs where none is named.</summary>
     public const string Default = "mixed";

@@ -1,7 +1,6 @@
-using Swim.Core.Cells;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Packs;
-using Swim.Core.Replication.Writers;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Faults;
@@ -12,7 +11,7 @@ namespace Swim.Simulation.Scenarios;
 /// <summary>
 /// A run in three parts: start and faults, heal, and a time within which every promise for after the heal must come to hold.
 /// </summary>
-public sealed record ScenarioPlan
+internal sealed record ScenarioPlan
 {
     /// <summary>All nodes start within this time; some may be later by a fault.</summary>
     public TimeSpan StartWithin { get; init; } = TimeSpan.FromSeconds(1);

@@ -1,5 +1,5 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Network;
@@ -11,7 +11,7 @@ using Swim.Simulation.Workloads;
 namespace Swim.Simulation.Scenarios;
 
 /// <summary>Carries out one plan with one seed and says which promises held.</summary>
-public static class ScenarioRunner
+internal static class ScenarioRunner
 {
     /// <summary>Runs <paramref name="scenario"/>; <paramref name="prepare"/> may look on. Reads no clock: the same arguments give the same result.</summary>
     public static RunResult Run(Scenario scenario, int nodes, ulong seed, Action<Simulator>? prepare = null) => Run(new RunSpec(scenario, nodes, seed), prepare);

@@ -27,7 +27,7 @@ internal static class SchedulingScenarios
 
         // If one node plans all tasks, it is their home without an affinity key.
         var hasAffinity = load is not { IsOnOneNode: true };
-        var hot = new Scheduling { Placement = new PlacementRule { Affinity = hasAffinity ? ScheduledRuns.Affinity : "" } };
+        var hot = new SchedulingSettings { Placement = new PlacementRule { Affinity = hasAffinity ? ScheduledRuns.Affinity : "" } };
         var work = new WorkloadPlan(10 + (nodes * percent / 14), At(12), At(16))
         {
             Rewrite = (_, draw) =>
@@ -89,7 +89,7 @@ internal static class SchedulingScenarios
 
     private static ExpectedRun OfTenant(Prng draw)
     {
-        var scheduling = new Scheduling { Priority = ScheduledRuns.Any<Priority>(draw), Fairness = ScheduledRuns.Tenants[draw.Next(2)] };
+        var scheduling = new SchedulingSettings { Priority = ScheduledRuns.Any<Priority>(draw), Fairness = ScheduledRuns.Tenants[draw.Next(2)] };
         return ScheduledRuns.With(ScheduledRuns.Flat(1 + draw.Next(60), () => draw.Next(1_000)), () => scheduling);
     }
 
@@ -97,13 +97,13 @@ internal static class SchedulingScenarios
     {
         var priority = draw.Chance(600) ? Priority.Critical : ScheduledRuns.Any<Priority>(draw);
         var run = ScheduledRuns.Flat(1 + draw.Next(12), () => draw.Next(priority == Priority.Critical ? 500 : 25_000));
-        return ScheduledRuns.With(run, () => new Scheduling { Priority = priority, IsPreemptible = draw.Chance(600) });
+        return ScheduledRuns.With(run, () => new SchedulingSettings { Priority = priority, IsPreemptible = draw.Chance(600) });
     }
 
     private static ExpectedRun Limited(Prng draw)
     {
         var run = ScheduledRuns.Flat(1 + draw.Next(8), () => draw.Next(draw.Chance(120) ? 25_000 : 1_000));
-        return ScheduledRuns.With(run, () => new Scheduling { Limits = ScheduledRuns.SomeLimits(draw, 300) }, draw.Next(4));
+        return ScheduledRuns.With(run, () => new SchedulingSettings { Limits = ScheduledRuns.SomeLimits(draw, 300) }, draw.Next(4));
     }
 
     private static ScenarioPlan Calm(WorkloadPlan plan, Func<Workload, IChecker[]> own) => new()

@@ -1,6 +1,6 @@
-using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Packs;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Workloads;

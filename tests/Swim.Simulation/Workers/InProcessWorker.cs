@@ -1,4 +1,4 @@
-using Swim.Core.Execution.Workers;
+using Swim.Core.Scheduling;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Time;
 

@@ -1,9 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Swim.Core.Execution.Workers;
-using Swim.Core.Planning;
+using Swim.Core.Scheduling;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Workers;

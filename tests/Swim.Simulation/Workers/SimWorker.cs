@@ -1,10 +1,8 @@
 using System.Text;
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
-using Swim.Core.Planning;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Scheduling;
+using Swim.Core.Workflows;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Methods;
 using Swim.Simulation.Nodes;

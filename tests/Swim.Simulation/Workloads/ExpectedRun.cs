@@ -9,12 +9,12 @@ namespace Swim.Simulation.Workloads;
 /// <param name="State">Succeeded, failed or skipped.</param>
 /// <param name="Output">Its canonical JSON where it succeeds; else empty.</param>
 /// <param name="DependsOn">Indexes of those it waits for.</param>
-public sealed record ExpectedTask(string Id, TaskState State, string Output, IReadOnlyList<int> DependsOn);
+internal sealed record ExpectedTask(string Id, TaskState State, string Output, IReadOnlyList<int> DependsOn);
 
 /// <summary>A generated workflow and how it must end. Its tools are deterministic, so there is one right answer.</summary>
 /// <param name="Definition">Canonical bytes.</param>
 /// <param name="Tasks">By index.</param>
-public sealed record ExpectedRun(byte[] Definition, IReadOnlyList<ExpectedTask> Tasks)
+internal sealed record ExpectedRun(byte[] Definition, IReadOnlyList<ExpectedTask> Tasks)
 {
     /// <summary>How it ends if nobody cancels it.</summary>
     public WorkflowState State { get; } = StateOf(Tasks);

@@ -1,7 +1,6 @@
-using Swim.Core.Primitives;
 using System.Text;
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 
 namespace Swim.Simulation.Workloads;
 

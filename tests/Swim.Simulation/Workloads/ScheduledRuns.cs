@@ -29,7 +29,7 @@ internal static class ScheduledRuns
     }
 
     /// <summary>The same run, with that scheduling for each task.</summary>
-    public static ExpectedRun With(ExpectedRun run, Func<Scheduling> scheduling, int maxConcurrency = 0)
+    public static ExpectedRun With(ExpectedRun run, Func<SchedulingSettings> scheduling, int maxConcurrency = 0)
     {
         var tasks = run.Read.Tasks.Select(task => task with { Scheduling = scheduling() }).ToList();
         var definition = run.Read with { Tasks = tasks, MaxConcurrency = maxConcurrency, Level = DocumentFormat.SchedulingSettings };
@@ -41,7 +41,7 @@ internal static class ScheduledRuns
         [.. Limits.Where(_ => prng.Chance(perMille)).OrderBy(_ => prng.Next(100))];
 
     /// <summary>All that changes no result.</summary>
-    public static Scheduling Anything(Prng prng) => new()
+    public static SchedulingSettings Anything(Prng prng) => new()
     {
         Priority = Any<Priority>(prng),
         IsPreemptible = prng.Chance(500),

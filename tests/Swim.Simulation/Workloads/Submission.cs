@@ -4,7 +4,7 @@ using Swim.Core.Primitives;
 namespace Swim.Simulation.Workloads;
 
 /// <summary>One client's wish to run a workflow, and what became of it. Two with one key and document share an id.</summary>
-public sealed class Submission
+internal sealed class Submission
 {
     /// <summary>The run's id.</summary>
     public required WorkflowId Id { get; init; }

@@ -13,7 +13,7 @@ namespace Swim.Simulation.Workloads;
 /// <param name="From">When the first may come.</param>
 /// <param name="Until">When the last may come.</param>
 /// <param name="TasksMax">The most tasks of one.</param>
-public sealed record WorkloadPlan(int Submissions, TimeSpan From, TimeSpan Until, int TasksMax = 12)
+internal sealed record WorkloadPlan(int Submissions, TimeSpan From, TimeSpan Until, int TasksMax = 12)
 {
     /// <summary>The longest wait of a task.</summary>
     public int DelayMsMax { get; init; } = 700;
@@ -65,7 +65,7 @@ public sealed record WorkloadPlan(int Submissions, TimeSpan From, TimeSpan Until
 /// The clients: they submit generated workflows to random nodes, try again elsewhere when they are not answered, ask for some to be
 /// cancelled, read some, and write down what they were told.
 /// </summary>
-public sealed class Workload
+internal sealed class Workload
 {
     private const string Namespace = "default";
     private const int TriesMax = 40;

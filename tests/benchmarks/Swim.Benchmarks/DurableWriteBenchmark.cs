@@ -1,14 +1,12 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Execution;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
-using Swim.Core.Storage;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Core.Tests.Replication.Repair;
 using Swim.Node.Disk;
 using Swim.Node.Hosting;

@@ -1,8 +1,6 @@
 using System.Diagnostics;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
 namespace Swim.Benchmarks;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using Swim.Core.Backups;
+using Swim.Core.State;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Ring;
 
 namespace Swim.Benchmarks;
 

@@ -1,6 +1,5 @@
 using Swim.Core.Contract;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Packs;
 
 namespace Swim.Core.Api;
 

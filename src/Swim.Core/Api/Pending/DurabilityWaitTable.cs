@@ -1,8 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
+using Swim.Core.State;
 
 namespace Swim.Core.Api;
 

@@ -1,9 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Holds;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Repair;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 
 namespace Swim.Core.Api;
 

@@ -2,7 +2,7 @@ using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Api.Wire;
+namespace Swim.Core.Api;
 
 /// <summary>Encodes <see cref="RunFacts"/> for messages between nodes, and for the rows of history files.</summary>
 internal static class FactsCodec

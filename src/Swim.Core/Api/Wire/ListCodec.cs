@@ -1,9 +1,9 @@
 using MessagePack;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Api.Wire;
+namespace Swim.Core.Api;
 
 /// <summary>
 /// Encodes list commands and their pages for messages between nodes. A list of schedules has no message type of its own, and is sent as a

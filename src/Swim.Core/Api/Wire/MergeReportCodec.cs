@@ -1,10 +1,9 @@
 using MessagePack;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Api.Wire;
+namespace Swim.Core.Api;
 
 /// <summary>
 /// Encodes a workflow's merge report for replies between nodes. The report lists the tasks that ran twice during a partition, and the

@@ -1,9 +1,8 @@
 using MessagePack;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Api.Wire;
+namespace Swim.Core.Api;
 
 /// <summary>
 /// Encodes the manual operations on a workflow, such as retry, pause and rollback, for messages between nodes. All operations share one

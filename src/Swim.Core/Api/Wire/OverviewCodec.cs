@@ -1,7 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Api.Wire;
+namespace Swim.Core.Api;
 
 /// <summary>
 /// Encodes the command and the reply for the dashboard's overview, for messages between nodes. A slot here is one interval of the

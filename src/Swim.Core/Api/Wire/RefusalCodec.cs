@@ -1,7 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Api.Wire;
+namespace Swim.Core.Api;
 
 /// <summary>Encodes a rejection (<c>Refused</c>) for replies between nodes.</summary>
 internal static class RefusalCodec

@@ -1,9 +1,9 @@
 using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Api.Wire;
+namespace Swim.Core.Api;
 
 /// <summary>Encodes the view of a task, and a page of its log, for replies between nodes.</summary>
 internal static class TaskViewCodec

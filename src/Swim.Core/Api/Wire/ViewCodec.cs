@@ -1,9 +1,9 @@
 using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Api.Wire;
+namespace Swim.Core.Api;
 
 /// <summary>
 /// Encodes <c>GetCommand</c> and its reply, a workflow's view, for messages between nodes. The users' names and the <c>RunFacts</c> are

@@ -1,7 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>
 /// One entry in the journal of a workflow method, from which the method's code is replayed. It records one resumption of the method: the

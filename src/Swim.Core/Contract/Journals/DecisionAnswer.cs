@@ -2,7 +2,7 @@ using System.Buffers;
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>
 /// A workflow method's response to a <c>DecisionRequest</c>, which lists what the method does next. The worker reports it as the output of

@@ -1,7 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>The kind of a <c>DecisionInput</c>. The values match <c>DecisionInput.Kind</c> in workers.proto.</summary>
 internal enum InputKind : byte

@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>
 /// Discards a signal that a workflow method has not received, or whose handler has blocked or failed the run. The reply is

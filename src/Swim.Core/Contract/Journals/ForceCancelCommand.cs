@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>
 /// Cancels the run of a workflow method and its children without running their code, so that even a blocked run can be stopped. If

@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>
 /// Describes a fork, in which the journal of a workflow method has split into conflicting branches. <c>Kept</c> has the steps of the branch

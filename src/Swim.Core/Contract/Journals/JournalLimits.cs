@@ -1,6 +1,6 @@
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>
 /// The limits for the run of a workflow method and its journal (its stored decisions). A run that would exceed a limit is blocked.

@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>
 /// Reads up to <paramref name="Limit"/> steps (calls and waits) of a workflow method's run, starting at step number

@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>Reports that a workflow method's message was rejected after the method had stopped waiting for that step.</summary>
 internal sealed record MessageRejected(WorkflowId Workflow, string Name, string Code, string Reason) : Notice;

@@ -1,4 +1,4 @@
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>Counts the runs of workflow methods that this node plans and that need an operator's attention.</summary>
 /// <param name="WithoutQuorum">The runs that have work to do, but can't reach a quorum of their owners.</param>

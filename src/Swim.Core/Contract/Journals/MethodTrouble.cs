@@ -1,4 +1,4 @@
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>
 /// Reports that some runs of workflow methods need an operator. The text counts them, and describes one with its cause and remedy.

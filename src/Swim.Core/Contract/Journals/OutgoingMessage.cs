@@ -1,7 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>
 /// What a workflow method sends to another workflow in its namespace: a signal, a request, or only the submission that starts it. The

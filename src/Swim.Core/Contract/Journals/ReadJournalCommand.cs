@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>
 /// Reads the journal of a workflow method's run, for example to replay it. It returns the decisions after <paramref name="After"/>, up to

@@ -1,7 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>
 /// A workflow method's reply to a request, which is a signal whose sender waits for a reply. It has either a value in canonical JSON, or an

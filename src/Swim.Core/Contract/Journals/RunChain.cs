@@ -1,7 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>
 /// The position of a workflow method's run in its chain, which is a series of runs in which each has continued as the next. <c>Number</c>

@@ -1,7 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>Reads the current status of a workflow method's run. The reply is <see cref="RunStatus"/>.</summary>
 internal sealed record RunStatusCommand(string Namespace, WorkflowId Id) : WorkflowCommand(Namespace, Id)

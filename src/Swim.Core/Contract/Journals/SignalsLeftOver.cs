@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>Reports that a workflow method has finished without receiving all of its signals.</summary>
 internal sealed record SignalsLeftOver(WorkflowId Workflow, int Count, string FirstName) : Notice;

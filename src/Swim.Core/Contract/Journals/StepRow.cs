@@ -1,7 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Contract.Journals;
+namespace Swim.Core.Contract;
 
 /// <summary>The kind of a workflow method's step. The values match <c>WorkflowStepKind</c> in workflows.proto.</summary>
 internal enum StepRowKind : byte

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace Swim.Core.Membership;
 
@@ -13,8 +12,7 @@ namespace Swim.Core.Membership;
 /// The model is Vivaldi (Dabek, Cox, Kaashoek, Morris 2004). It includes a height for the latency of the node's access link (section 5.4),
 /// and an adjustment for errors that no Euclidean space can represent (Lee, Guha, Sahu 2010).
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Coordinate
+internal sealed class Coordinate
 {
     /// <summary>The number of dimensions, not counting the height.</summary>
     public const int Dimensions = 8;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
@@ -8,8 +7,7 @@ namespace Swim.Core.Membership;
 /// <param name="Latest">The latest measured round-trip time.</param>
 /// <param name="MeasuredTicks">The monotonic time of that measurement.</param>
 /// <param name="Coordinate">The coordinate that the member has reported, or null if it has reported no valid coordinate.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PeerDistance(NodeId Id, TimeSpan Latest, long MeasuredTicks, Coordinate? Coordinate);
+internal sealed record PeerDistance(NodeId Id, TimeSpan Latest, long MeasuredTicks, Coordinate? Coordinate);
 
 /// <summary>
 /// Records the round-trip times that probes measure, and uses them to update this node's network coordinate. It has one entry for each

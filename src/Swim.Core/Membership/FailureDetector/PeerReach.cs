@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
 /// <summary>Specifies the route by which a member answered a probe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ReachWay : byte
+internal enum ReachWay : byte
 {
     /// <summary>Directly, over UDP.</summary>
     Udp,
@@ -23,8 +21,7 @@ public enum ReachWay : byte
 /// <param name="Way">The route of the last answer.</param>
 /// <param name="Missed">The number of consecutive answered probes that got no direct answer over UDP.</param>
 /// <param name="HeardTicks">The monotonic time of the last answer.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PeerReach(NodeId Id, ReachWay Way, int Missed, long HeardTicks);
+internal sealed record PeerReach(NodeId Id, ReachWay Way, int Missed, long HeardTicks);
 
 /// <summary>
 /// Tells the host to ping the member at <paramref name="Address"/> over gRPC, and to pass the response to
@@ -35,14 +32,12 @@ public sealed record PeerReach(NodeId Id, ReachWay Way, int Missed, long HeardTi
 /// <param name="Address">The host name and gRPC port that the member has announced.</param>
 /// <param name="Seq">The sequence number of the ping.</param>
 /// <param name="Body">The request.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SendStreamPing(string Address, ulong Seq, ReadOnlyMemory<byte> Body) : Output;
+internal sealed record SendStreamPing(string Address, ulong Seq, ReadOnlyMemory<byte> Body) : Output;
 
 /// <summary>
 /// Reports that a ping over gRPC was answered after the direct UDP ping wasn't. It is meant for metrics and not for the log.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StreamPingAnswered(NodeId Id) : Notice;
+internal sealed record StreamPingAnswered(NodeId Id) : Notice;
 
 /// <summary>
 /// Reports that a member has answered several probes in a row, but never directly over UDP. UDP is then blocked between it and this node,
@@ -51,9 +46,7 @@ public sealed record StreamPingAnswered(NodeId Id) : Notice;
 /// <param name="Id">The member's ID.</param>
 /// <param name="Name">The member's name.</param>
 /// <param name="Way">The route of the last answer.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record UdpBroken(NodeId Id, string Name, ReachWay Way) : Notice;
+internal sealed record UdpBroken(NodeId Id, string Name, ReachWay Way) : Notice;
 
 /// <summary>Reports that a member for which <see cref="UdpBroken"/> was reported has answered over UDP again.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record UdpWorks(NodeId Id, string Name) : Notice;
+internal sealed record UdpWorks(NodeId Id, string Name) : Notice;

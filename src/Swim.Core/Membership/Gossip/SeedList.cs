@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
 
 namespace Swim.Core.Membership;
@@ -7,8 +6,7 @@ namespace Swim.Core.Membership;
 /// Tells the host to resolve the seed names without contacting them, and to pass the result to <see cref="MembershipCore.OnSeedsListed"/>
 /// once.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ListSeeds : Output;
+internal sealed record ListSeeds : Output;
 
 /// <summary>
 /// The addresses to which the seeds resolve at one moment. On a platform that keeps one DNS name for all instances, this is the platform's
@@ -19,5 +17,4 @@ public sealed record ListSeeds : Output;
 /// no platform keeps it current.
 /// </param>
 /// <param name="IsOnlySelf">True if every seed, whether a name or an address, leads to this node and to no other.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SeedList(IReadOnlySet<string> Addresses, bool IsOnlySelf);
+internal sealed record SeedList(IReadOnlySet<string> Addresses, bool IsOnlySelf);

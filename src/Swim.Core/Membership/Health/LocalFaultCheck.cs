@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Membership;
 
 /// <summary>Specifies why a node doesn't trust its own evidence that a member has failed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum DoubtReason : byte
+internal enum DoubtReason : byte
 {
     /// <summary>The member has sent a packet in the meantime, so it is up even though it doesn't answer.</summary>
     RecentTraffic,

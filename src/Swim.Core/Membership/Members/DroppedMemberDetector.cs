@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
@@ -7,8 +6,7 @@ namespace Swim.Core.Membership;
 /// <summary>
 /// Tells the host to remove this dead member, as <c>swim remove --force</c> does. The output is repeated until the member is removed.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RemoveDropped(NodeId Id, string Name) : Output;
+internal sealed record RemoveDropped(NodeId Id, string Name) : Output;
 
 /// <summary>
 /// Finds dead ephemeral members (those whose disk doesn't outlive their process) that can be removed automatically, because the hosting

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
@@ -10,8 +9,7 @@ namespace Swim.Core.Membership;
 /// <param name="falls">The number of deaths that make a member flapping.</param>
 /// <param name="within">The time window in which those deaths must occur.</param>
 /// <param name="quiet">The time after its last death at which a member is no longer flapping.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FlapWatch(int falls, TimeSpan within, TimeSpan quiet)
+internal sealed class FlapWatch(int falls, TimeSpan within, TimeSpan quiet)
 {
     private static readonly SortedSet<NodeId> NoMembers = [];
     private readonly SortedDictionary<NodeId, Queue<long>> _deathTicksByMember = [];

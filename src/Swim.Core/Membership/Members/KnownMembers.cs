@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
@@ -8,8 +7,7 @@ namespace Swim.Core.Membership;
 /// <summary>
 /// Encodes and decodes the saved member list. The host keeps it in the data directory, so that a restarted node can find its peers.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class KnownMembers
+internal static class KnownMembers
 {
     // Older releases can't read an additional field. So the epochs of graceful shutdowns are stored in a record's list of reporters, which
     // those releases ignore in this file.

@@ -1,6 +1,5 @@
-using System.ComponentModel;
 using System.Text;
-using Swim.Core.Ring;
+using Swim.Core.Placement;
 
 namespace Swim.Core.Membership;
 
@@ -16,8 +15,7 @@ namespace Swim.Core.Membership;
 /// <param name="UdpPort">The UDP port of the membership protocol.</param>
 /// <param name="Zone">The failure domain. Replicas are spread over zones. It may be empty.</param>
 /// <param name="Slots">The number of tasks that the member can run at once. It may be 0.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MemberMeta(string Name, string Host, int GrpcPort, int HttpPort, int UdpPort, string Zone, int Slots)
+internal sealed record MemberMeta(string Name, string Host, int GrpcPort, int HttpPort, int UdpPort, string Zone, int Slots)
 {
     /// <summary>The maximum length of a string, in UTF-8 bytes.</summary>
     public const int StringBytesMax = 255;

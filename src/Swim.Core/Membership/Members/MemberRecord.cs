@@ -1,6 +1,5 @@
-using System.ComponentModel;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Ring;
 
 namespace Swim.Core.Membership;
 
@@ -13,8 +12,7 @@ namespace Swim.Core.Membership;
 /// <param name="Incarnation">A counter that the member raises within an epoch, to refute a suspicion or to change its metadata.</param>
 /// <param name="State">Whether the member is believed to be alive, suspect, dead or left.</param>
 /// <param name="Meta">The metadata that the member announced for this epoch and incarnation.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MemberRecord(NodeId Id, ulong Epoch, ulong Incarnation, MemberState State, MemberMeta Meta)
+internal sealed record MemberRecord(NodeId Id, ulong Epoch, ulong Incarnation, MemberState State, MemberMeta Meta)
 {
     // The encoding is cached, because a record is sent and compared far more often than it is created.
     private Encoded? _encoded;

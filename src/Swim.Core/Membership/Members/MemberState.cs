@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Membership;
 
 /// <summary>
 /// Specifies what a node believes about a member (SWIM, Das et al. 2002, sections 3.2 and 4.2). Within one incarnation, a later value
 /// overrides an earlier value.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum MemberState : byte
+internal enum MemberState : byte
 {
     /// <summary>The member responds, or no node has reported otherwise.</summary>
     Alive,

@@ -1,6 +1,5 @@
-using System.ComponentModel;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Ring;
 
 namespace Swim.Core.Membership;
 
@@ -9,8 +8,7 @@ namespace Swim.Core.Membership;
 /// commutative and associative, and two nodes that have received the same records in any order have equal tables. Only members that have
 /// left are ever deleted. The table must be used by one thread only, but its <see cref="Snapshot"/> can be shared.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MemberTable
+internal sealed class MemberTable
 {
     private MembersSnapshot _snapshot = MembersSnapshot.Empty;
 

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Membership;
 
 /// <summary>
 /// Parses and validates the tags that an operator can set on a member: <c>KEY=VALUE</c> pairs, separated by commas. Only the <c>region</c>
 /// tag affects how nodes behave. The canonical form is ordered by key, so that nodes can compare tags as text.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class MemberTags
+internal static class MemberTags
 {
     /// <summary>
     /// Returns an error message for <paramref name="tags"/> that completes a sentence about them, or null if they are valid.

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Ring;
 
 namespace Swim.Core.Membership;
 
@@ -14,8 +13,7 @@ namespace Swim.Core.Membership;
 /// <param name="Fingerprint">
 /// A hash that, barring a 64-bit collision, is equal on two nodes exactly if they have the same records for the members that haven't left.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MembersSnapshot(long Version, ImmutableSortedDictionary<NodeId, MemberRecord> Members, ulong Fingerprint)
+internal sealed record MembersSnapshot(long Version, ImmutableSortedDictionary<NodeId, MemberRecord> Members, ulong Fingerprint)
 {
     /// <summary>
     /// Gets a hash that is equal on two nodes exactly if their members form the same ring. See <see cref="RingMember.FingerprintOf"/>.

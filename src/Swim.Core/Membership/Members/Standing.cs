@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Membership;
 
 /// <summary>
@@ -9,8 +7,7 @@ namespace Swim.Core.Membership;
 /// <param name="Epoch">A counter that the member raises at each start.</param>
 /// <param name="Incarnation">A counter within the epoch that only the member itself raises, for example to refute a suspicion.</param>
 /// <param name="State">Whether the member is believed to be alive, suspect, dead or left.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Standing(ulong Epoch, ulong Incarnation, MemberState State)
+internal readonly record struct Standing(ulong Epoch, ulong Incarnation, MemberState State)
 {
     /// <summary>
     /// Returns true if <paramref name="other"/> overrides this value. The order is that of SWIM (Das et al. 2002, section 4.2) with epochs

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Membership;
 
 /// <summary>
 /// Encrypts ("seals") and authenticates one node's membership packets. The host provides it if the cluster has keys, and only the
 /// membership loop calls it. An implementation must never use the same key and nonce twice, and must never accept the same packet twice.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IPacketSeal
+internal interface IPacketSeal
 {
     /// <summary>Gets the fixed number of bytes that encryption adds to a packet.</summary>
     int OverheadBytes { get; }

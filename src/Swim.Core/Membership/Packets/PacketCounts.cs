@@ -1,20 +1,16 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Membership;
 
 /// <summary>The amount of membership traffic for one kind of message, in one direction.</summary>
 /// <param name="Kind">The kind of message.</param>
 /// <param name="Packets">The number of packets.</param>
 /// <param name="Bytes">The total size of the packets, including the overhead of encryption.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PacketCount(SwimMessageKind Kind, long Packets, long Bytes);
+internal sealed record PacketCount(SwimMessageKind Kind, long Packets, long Bytes);
 
 /// <summary>
 /// Counts sent or received membership packets by the kind of their message, for metrics. Packets that can't be decoded aren't included. An
 /// instance must be used by one thread only.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PacketCounts
+internal sealed class PacketCounts
 {
     private readonly long[] _packets = new long[Enum.GetValues<SwimMessageKind>().Length];
     private readonly long[] _bytes = new long[Enum.GetValues<SwimMessageKind>().Length];

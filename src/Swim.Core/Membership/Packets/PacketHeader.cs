@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 
 namespace Swim.Core.Membership;
 
@@ -8,8 +7,7 @@ namespace Swim.Core.Membership;
 /// each), and the cluster ID (8 bytes, big endian). The flags and the key ID are 0 if the packet isn't encrypted. The magic number, the
 /// version and the cluster ID have the same offsets in every version.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PacketHeader
+internal static class PacketHeader
 {
     /// <summary>The size of the header, in bytes.</summary>
     public const int Length = 13;

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Membership;
 
 /// <summary>
@@ -9,8 +7,7 @@ namespace Swim.Core.Membership;
 /// </summary>
 /// <param name="Oldest">The oldest supported version, which is at least 1.</param>
 /// <param name="Newest">The newest supported version, which is at least <paramref name="Oldest"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct PacketVersions(byte Oldest, byte Newest)
+internal readonly record struct PacketVersions(byte Oldest, byte Newest)
 {
     /// <summary>The first version of the protocol.</summary>
     public const byte First = 1;

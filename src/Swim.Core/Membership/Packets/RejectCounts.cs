@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Membership;
 
 /// <summary>Specifies why the membership protocol dropped a packet, a request or a part of one.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RejectReason : byte
+internal enum RejectReason : byte
 {
     /// <summary>The message is shorter than a header.</summary>
     TooShort,
@@ -83,8 +80,7 @@ public enum RejectReason : byte
 /// <summary>
 /// Counts the inputs that the membership protocol has dropped, by reason, for metrics. An instance must be used by one thread only.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RejectCounts
+internal sealed class RejectCounts
 {
     private readonly long[] _counts = new long[Enum.GetValues<RejectReason>().Length];
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
@@ -6,8 +5,7 @@ namespace Swim.Core.Membership;
 /// <summary>
 /// Specifies the kinds of membership packets. They are the messages of SWIM (sections 3.1 and 4.1), and Lifeguard's nack (section IV.A).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum SwimMessageKind : byte
+internal enum SwimMessageKind : byte
 {
     /// <summary>
     /// Asks whether the receiver is up. The first record is the sender's own, so that even a receiver that doesn't know the sender can

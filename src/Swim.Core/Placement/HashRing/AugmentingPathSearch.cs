@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Ring;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// Completes the buckets that <c>BoundedMatching</c> left with too few members, because every eligible member is at its bound (its maximum

@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Ring;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// Chooses the home owners (the replicas) of all buckets for <c>BucketMap</c>, using consistent hashing with bounded loads (after Mirrokni,

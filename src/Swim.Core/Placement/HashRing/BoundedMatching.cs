@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Ring;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// Assigns members to buckets so that no member gets more buckets than its bound. <c>BoundedLoadPlacement</c> uses it to choose the owners

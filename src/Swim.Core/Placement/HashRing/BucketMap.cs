@@ -1,7 +1,6 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Ring;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// An immutable snapshot of the hash ring that maps each bucket (a partition of the workflows) to its home owners, which are the nodes that
@@ -13,8 +12,7 @@ namespace Swim.Core.Ring;
 /// skipped once it has 1.10 times its share (<see cref="FairShares"/>). It can exceed that bound only if it is the central scheduler, or if
 /// a bucket can't get enough owners otherwise. A dead member stays on the ring, so a crash moves no data.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BucketMap
+internal sealed class BucketMap
 {
     // This version is part of the fingerprint. Raise it whenever the same inputs would produce different owners.
     private const ulong PlacementVersion = 2;
@@ -66,7 +64,7 @@ public sealed class BucketMap
         var shares = FairShares.Of(zones, Array.ConvertAll(sorted, static member => member.EffectiveWeight), perBucket);
         var ownerIndexes = BoundedLoadPlacement.Place(clusterId, ring, zones, sorted, perBucket, shares);
         var centre = Array.FindIndex(sorted, static member => member.CentreShare > 0);
-        if (centre >= 0) Ring.Centre.PutFirst(sorted, centre, ownerIndexes, perBucket);
+        if (centre >= 0) Placement.Centre.PutFirst(sorted, centre, ownerIndexes, perBucket);
         return new BucketMap(
             ring, sorted, shares, ToOwnerIds(sorted, perBucket, ownerIndexes), perBucket, FingerprintOf(clusterId, sorted, replicas))
         {

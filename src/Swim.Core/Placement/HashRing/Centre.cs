@@ -1,15 +1,13 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Ring;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// Adjusts the hash ring for a central scheduler, the "centre": one member that is made the first owner of a configured share of all
 /// buckets, and so schedules their workflows. A cluster has a centre only if a node is started with <c>--orchestrator centralized</c> or
 /// <c>hybrid</c>. See docs/internals/state.md.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Centre
+internal static class Centre
 {
     /// <summary>The share, in percent, of a centre that plans all buckets.</summary>
     public const int ShareOfAll = 100;

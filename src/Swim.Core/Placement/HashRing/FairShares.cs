@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Ring;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// Computes which fraction of all buckets each member should store. Shares are proportional to the members' weights, as far as spreading

@@ -1,4 +1,4 @@
-namespace Swim.Core.Ring;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// Describes a bucket's preference for its first owner, for <c>BoundedMatching</c>. A bucket prefers the first of its home owners that

@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Ring;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// An immutable consistent-hash ring with virtual nodes (Karger et al. 1997; Dynamo, section 4.2), on which <c>BucketMap</c> is built. Each

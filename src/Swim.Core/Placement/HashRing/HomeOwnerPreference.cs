@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Ring;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// Describes a bucket's preference for its home owners, for <c>BoundedMatching</c>. A bucket prefers the first distinct nodes on the ring

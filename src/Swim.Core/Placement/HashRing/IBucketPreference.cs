@@ -1,4 +1,4 @@
-namespace Swim.Core.Ring;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// Tells <see cref="BoundedMatching"/> which members a bucket prefers, and which other members would be acceptable. Members are identified

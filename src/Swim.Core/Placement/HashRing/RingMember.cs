@@ -1,7 +1,6 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Ring;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// Describes a member that is on the hash ring. The member can be alive, suspect or dead, but it has neither left nor been removed.
@@ -11,8 +10,7 @@ namespace Swim.Core.Ring;
 /// <param name="Weight">
 /// The member's share relative to other members. The value is clamped to the range from 1 to <see cref="WeightMax"/>.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RingMember(NodeId Id, string Zone, int Weight = 1)
+internal readonly record struct RingMember(NodeId Id, string Zone, int Weight = 1)
 {
     /// <summary>The maximum effective weight. Weights come from other nodes, so this limit bounds the size of the ring.</summary>
     public const int WeightMax = 16;

@@ -1,7 +1,6 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Ring;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// Decides when the hash ring is rebuilt after members have joined or left. It debounces the changes, so that many changes within a second
@@ -11,8 +10,7 @@ namespace Swim.Core.Ring;
 /// <param name="quiet">The time without a further change after which an agreed ring is applied. Zero applies it immediately.</param>
 /// <param name="longest">The time since the first change after which an agreed ring is applied, even if changes continue.</param>
 /// <param name="alone">The time since the first change after which the ring is applied, even if other nodes don't agree.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RingWindow(TimeSpan quiet, TimeSpan longest, TimeSpan alone)
+internal sealed class RingWindow(TimeSpan quiet, TimeSpan longest, TimeSpan alone)
 {
     private RingMember[]? _inUse;
     private RingMember[] _pending = [];

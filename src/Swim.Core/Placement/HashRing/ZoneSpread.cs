@@ -1,4 +1,4 @@
-namespace Swim.Core.Ring;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// Groups the members by zone, and computes how many copies of a bucket each zone gets. Copies are dealt out in rounds, each of which takes

@@ -2,7 +2,7 @@ using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Ownership;
+namespace Swim.Core.Placement;
 
 /// <summary>A broken link between two live members, as the first of them reports it.</summary>
 internal sealed record ReportedLink(MemberRecord From, MemberRecord To, LinkError Error, bool IsLasting);

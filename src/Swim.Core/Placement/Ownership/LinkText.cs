@@ -1,6 +1,6 @@
 using Swim.Core.Membership;
 
-namespace Swim.Core.Ownership;
+namespace Swim.Core.Placement;
 
 /// <summary>Describes broken links for operators.</summary>
 internal static class LinkText

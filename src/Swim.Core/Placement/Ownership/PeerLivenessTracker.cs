@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Ownership;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// Remembers which peers were up in the previous placement, so that <c>Replicator</c> can start a repair with each peer that has returned
@@ -11,7 +11,7 @@ internal sealed class PeerLivenessTracker
     private readonly SortedDictionary<NodeId, bool> _wasDownByPeer = [];
 
     /// <summary>Records the placement. Returns the live peers that were down before, and the live peers that were unknown before.</summary>
-    public (List<NodeId> Returned, List<NodeId> NewPeers) OnPlacement(Placement placement)
+    public (List<NodeId> Returned, List<NodeId> NewPeers) OnPlacement(PlacementView placement)
     {
         var up = placement.LivePeers.ToList();
         var changes = (up.Where(peer => _wasDownByPeer.GetValueOrDefault(peer)).ToList(), up

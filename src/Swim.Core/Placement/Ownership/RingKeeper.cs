@@ -1,9 +1,7 @@
-using System.ComponentModel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
-using Swim.Core.Ring;
 
-namespace Swim.Core.Ownership;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// Turns membership snapshots into <c>Placement</c> objects, which say which members own each bucket. Changes to the hash ring are delayed
@@ -14,13 +12,12 @@ namespace Swim.Core.Ownership;
 /// <param name="clusterId">The cluster ID, which seeds the ring.</param>
 /// <param name="replicas">The number of home owners of each bucket.</param>
 /// <param name="settings">The delays for ring changes, and the thresholds for flapping.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RingKeeper(NodeId self, ulong clusterId, int replicas, RingSettings settings)
+internal sealed class RingKeeper(NodeId self, ulong clusterId, int replicas, RingSettings settings)
 {
     private readonly RingWindow _window = new(settings.Quiet, settings.WaitMax, settings.AloneAfter);
     private readonly FlapWatch _flaps = new(settings.FlapFalls, settings.FlapWithin, settings.FlapQuiet);
     private MembersSnapshot _members = MembersSnapshot.Empty;
-    private Placement? _placement;
+    private PlacementView? _placement;
 
     /// <summary>Gets the number of times that the ring was rebuilt.</summary>
     public int Rounds => _window.Rounds;
@@ -32,7 +29,7 @@ public sealed class RingKeeper(NodeId self, ulong clusterId, int replicas, RingS
     public bool Waits => _window.Waits;
 
     /// <summary>Returns the placement for a new membership snapshot.</summary>
-    public Placement OnMembers(Now now, MembersSnapshot members)
+    public PlacementView OnMembers(Now now, MembersSnapshot members)
     {
         _members = members;
         _flaps.OnMembers(now, members);
@@ -43,14 +40,14 @@ public sealed class RingKeeper(NodeId self, ulong clusterId, int replicas, RingS
     /// Returns a new placement if a delayed ring change has become due or a member has stopped flapping. Otherwise returns null. Call it on
     /// every tick.
     /// </summary>
-    public Placement? OnTick(Now now) =>
+    public PlacementView? OnTick(Now now) =>
         _placement is not null && (_window.IsDue(now) || !_placement.HasFlapping(_flaps.Flapping(now))) ? BuildPlacement(now) : null;
 
-    private Placement BuildPlacement(Now now)
+    private PlacementView BuildPlacement(Now now)
     {
-        var wanted = Placement.RingOf(self, _members);
+        var wanted = PlacementView.RingOf(self, _members);
         var ring = _window.Follow(now, wanted, _members.IsRingAgreed, MustApplyImmediately(wanted));
-        return _placement = Placement.Build(clusterId, replicas, self, _members, ring, _placement).WithFlapping(_flaps.Flapping(now));
+        return _placement = PlacementView.Build(clusterId, replicas, self, _members, ring, _placement).WithFlapping(_flaps.Flapping(now));
     }
 
     // A change is applied immediately in two cases. While there are fewer members than replicas, each new member adds a copy. And this node

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Ownership;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// Specifies how long changes to the hash ring are delayed, and when a member counts as flapping, which means that it repeatedly dies and
 /// returns.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RingSettings
+internal sealed record RingSettings
 {
     /// <summary>
     /// Gets the time without a member joining or leaving after which the ring is rebuilt. Zero rebuilds it immediately. The default is 500

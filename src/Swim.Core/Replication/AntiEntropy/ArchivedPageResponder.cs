@@ -1,9 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Packs;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Serves the repair requests of a peer that may be missing archived cells, on behalf of <c>RepairResponder</c>. Archived cells are on

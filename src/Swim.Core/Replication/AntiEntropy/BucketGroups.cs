@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Divides the buckets into groups of 64, each with one digest. Repair (anti-entropy) compares these digests when the hash over all buckets

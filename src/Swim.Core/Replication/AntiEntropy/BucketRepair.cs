@@ -1,7 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// The progress of repairing one bucket within a <c>RepairExchange</c>, on the node that opened the exchange. <c>Repairer</c> fetches the

@@ -1,7 +1,6 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// A coded symbol of a rateless invertible Bloom lookup table (Yang, Gilad, Alizadeh: Practical Rateless Set Reconciliation, SIGCOMM 2024,
@@ -11,8 +10,7 @@ namespace Swim.Core.Replication.Repair;
 /// <param name="Sum">The XOR of the items.</param>
 /// <param name="Check">The XOR of a hash of each item.</param>
 /// <param name="Count">The number of items. In a difference, it is the count of the first set minus the count of the second.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct CodedSymbol(ulong Sum, uint Check, int Count)
+internal readonly record struct CodedSymbol(ulong Sum, uint Check, int Count)
 {
     /// <summary>Gets a value indicating whether the symbol contains no item.</summary>
     public bool IsEmpty => this == default;

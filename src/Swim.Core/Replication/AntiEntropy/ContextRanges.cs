@@ -1,8 +1,8 @@
 using MessagePack;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Encodes the writes that a causal context has seen beyond its gaps as ranges: <c>[writer, first, count, …]</c>. A context is the set of

@@ -1,9 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>Reports that copying has stopped at this bucket, because the received data fills the memory and can't be archived.</summary>
 internal sealed record CopyLacksMemory(int Bucket, long HeldBytes, long Bytes) : Notice;

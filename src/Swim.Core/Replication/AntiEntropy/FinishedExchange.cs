@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// The result of a repair exchange that this node opened. <c>Repairer</c> queues it, and <c>Replicator</c> passes it on to the components

@@ -1,8 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Tracks the buckets that this node has gained through a start or a change of the hash ring, and whose data it may not have yet. Such a
@@ -65,7 +65,7 @@ internal sealed class InitialSync(TurnContext turn, CellStore store)
     /// Starts to synchronize the buckets gained since <paramref name="previous"/>, which is null if this node hasn't synchronized with any
     /// member yet. Returns the members with which the caller must open a new exchange.
     /// </summary>
-    public SortedSet<NodeId> OnPlacement(Placement? previous)
+    public SortedSet<NodeId> OnPlacement(PlacementView? previous)
     {
         var current = turn.Placement;
         var peersToSync = new SortedSet<NodeId>();
@@ -169,7 +169,7 @@ internal sealed class InitialSync(TurnContext turn, CellStore store)
     }
 
     // After a start, the previous owners of the bucket are unknown, so every live member is awaited.
-    private void StartBucket(int bucket, Placement? previous, SortedSet<NodeId> peersToSync)
+    private void StartBucket(int bucket, PlacementView? previous, SortedSet<NodeId> peersToSync)
     {
         if (!_progressByBucket.TryGetValue(bucket, out var progress)) _progressByBucket[bucket] = progress = new BucketProgress();
         if (previous is null)

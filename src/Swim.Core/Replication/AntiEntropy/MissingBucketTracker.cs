@@ -1,15 +1,13 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Announces the buckets that the sender owns but hasn't finished copying, so that the next owner plans them. It is sent every second.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BucketsLacked(BucketSet Buckets) : PeerMessage
+internal sealed record BucketsLacked(BucketSet Buckets) : PeerMessage
 {
     internal static WireForm<BucketsLacked> Form =>
         new(1, static (ref to, announcement) => to.Write(announcement.Buckets.Bytes), static (ref from) => new(from.ReadBuckets()));
@@ -41,7 +39,7 @@ internal sealed class MissingBucketTracker(TurnContext turn, InitialSync initial
     /// <summary>
     /// The missing buckets of each member, including this node. Every change creates a new dictionary, so callers can compare by reference.
     /// </summary>
-    public IReadOnlyDictionary<NodeId, BucketSet> ByMember { get; private set; } = Placement.NoMissingBuckets;
+    public IReadOnlyDictionary<NodeId, BucketSet> ByMember { get; private set; } = PlacementView.NoMissingBuckets;
 
     /// <summary>Sets the buckets that a member is missing. Returns true if that has changed <see cref="ByMember"/>.</summary>
     public bool Update(NodeId member, BucketSet buckets)
@@ -51,7 +49,7 @@ internal sealed class MissingBucketTracker(TurnContext turn, InitialSync initial
         if (ByMember.TryGetValue(member, out var known) ? known.Bytes.SequenceEqual(buckets.Bytes) : buckets.IsEmpty) return false;
         var all = ByMember.Where(entry => entry.Key != member).ToDictionary();
         if (!buckets.IsEmpty) all[member] = buckets;
-        ByMember = all.Count == 0 ? Placement.NoMissingBuckets : all;
+        ByMember = all.Count == 0 ? PlacementView.NoMissingBuckets : all;
         return true;
     }
 

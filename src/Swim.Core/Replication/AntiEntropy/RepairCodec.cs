@@ -1,15 +1,10 @@
 using System.Buffers.Binary;
 using MessagePack;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Collection;
-using Swim.Core.Replication.Handoff;
-using Swim.Core.Replication.Writers;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>Defines the wire format of the messages for repair (anti-entropy) and handoff, and of the related rejections.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// The state of one repair (anti-entropy) exchange with a peer, on the node that opened it. <c>Repairer</c> first compares digests to find

@@ -1,19 +1,14 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Collection;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Opens a repair (anti-entropy) exchange over the buckets that both nodes store. <paramref name="Root"/> is a hash over all of them, and a
 /// receiver with the same hash responds that nothing differs. See <c>Repairer</c> for the protocol.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RepairOpen(long Exchange, ulong Root) : PeerMessage
+internal sealed record RepairOpen(long Exchange, ulong Root) : PeerMessage
 {
     /// <summary>
     /// Gets the buckets that the sender has just gained, or null. The receiver must report them even if its own ring doesn't assign them to
@@ -42,8 +37,7 @@ public sealed record RepairOpen(long Exchange, ulong Root) : PeerMessage
 /// <param name="Digests">The digests of all groups in ascending order, as computed by <see cref="BucketGroups.DigestsOf"/>.</param>
 /// <param name="Ring">The fingerprint of the ring by which the sender determined the shared buckets.</param>
 /// <param name="WallMs">The sender's wall-clock time.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RepairGroups(long Exchange, IReadOnlyList<ulong> Digests, ulong Ring, long WallMs) : PeerMessage
+internal sealed record RepairGroups(long Exchange, IReadOnlyList<ulong> Digests, ulong Ring, long WallMs) : PeerMessage
 {
     /// <summary>
     /// Gets the opener's newest writer ID that the sender knows, or 0 if it knows none. An opener whose disk was restored from an old copy
@@ -60,8 +54,7 @@ public sealed record RepairGroups(long Exchange, IReadOnlyList<ulong> Digests, u
 /// <param name="Buckets">The digests, ordered by bucket. The list is empty if nothing differs.</param>
 /// <param name="Ring">The fingerprint of the ring by which the sender determined the shared buckets.</param>
 /// <param name="WallMs">The sender's wall-clock time.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RepairDigests(long Exchange, bool Equal, IReadOnlyList<BucketDigest> Buckets, ulong Ring = 0, long WallMs = 0)
+internal sealed record RepairDigests(long Exchange, bool Equal, IReadOnlyList<BucketDigest> Buckets, ulong Ring = 0, long WallMs = 0)
     : PeerMessage
 {
     /// <summary>Gets the opener's newest writer ID that the sender knows, or 0 if it knows none.</summary>
@@ -69,8 +62,7 @@ public sealed record RepairDigests(long Exchange, bool Equal, IReadOnlyList<Buck
 }
 
 /// <summary>A hash of one bucket's cells and causal context. If it is equal on two nodes, the bucket needs no repair.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct BucketDigest(int Bucket, ulong Digest);
+internal readonly record struct BucketDigest(int Bucket, ulong Digest);
 
 /// <summary>
 /// Requests a page of cells from a bucket that differs. The response is a <c>RepairCells</c> message with the cells, in key order, whose
@@ -81,8 +73,7 @@ public readonly record struct BucketDigest(int Bucket, ulong Digest);
 /// <param name="Context">All writes that the sender has seen. An empty context requests every cell.</param>
 /// <param name="After">The last key of the previous page, or null for the first page.</param>
 /// <param name="Wants">The digests of cells that the sender is missing although it has seen their writes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RepairAsk(long Request, int Bucket, DotContext Context, CellKey? After, IReadOnlyList<ulong> Wants) : PeerMessage
+internal sealed record RepairAsk(long Request, int Bucket, DotContext Context, CellKey? After, IReadOnlyList<ulong> Wants) : PeerMessage
 {
     /// <summary>The sender's old open workflows. Before it responds, the receiver rejects those that it has already purged.</summary>
     internal IReadOnlyList<OldWorkflow> OldWorkflows { get; init; } = [];
@@ -104,8 +95,7 @@ public sealed record RepairAsk(long Request, int Bucket, DotContext Context, Cel
 /// </param>
 /// <param name="Digest">The digest of all cells that the sender has in the bucket.</param>
 /// <param name="Last">False if more pages follow.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RepairCells(long Request, DeltaFrame Frame, UInt128 Digest, bool Last) : PeerMessage
+internal sealed record RepairCells(long Request, DeltaFrame Frame, UInt128 Digest, bool Last) : PeerMessage
 {
     /// <summary>
     /// Gets the context that the receiver last reported, whose cells were therefore left out. It is null in a response. A receiver that no
@@ -136,15 +126,13 @@ public sealed record RepairCells(long Request, DeltaFrame Frame, UInt128 Digest,
 /// </param>
 /// <param name="From">The number of symbols that the sender already has.</param>
 /// <param name="Count">The number of further symbols that it requests, up to <see cref="RepairSymbols.CountMax"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RepairSketchAsk(long Request, int Bucket, long Snapshot, int From, int Count) : PeerMessage;
+internal sealed record RepairSketchAsk(long Request, int Bucket, long Snapshot, int From, int Count) : PeerMessage;
 
 /// <summary>
 /// Responds to a <c>RepairSketchAsk</c> with coded symbols. If the requested snapshot no longer exists, the symbols start at index 0 of a
 /// new snapshot.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RepairSymbols(long Request, int Bucket, long Snapshot, int From, IReadOnlyList<CodedSymbol> Symbols) : PeerMessage
+internal sealed record RepairSymbols(long Request, int Bucket, long Snapshot, int From, IReadOnlyList<CodedSymbol> Symbols) : PeerMessage
 {
     /// <summary>The maximum number of symbols in one message, and in the whole repair of one bucket.</summary>
     public const int CountMax = 8_192;
@@ -154,5 +142,4 @@ public sealed record RepairSymbols(long Request, int Bucket, long Snapshot, int 
 /// Tells the receiver to repair a bucket with the sender, which has more for it than one unrequested message can carry. If
 /// <paramref name="Whole"/> is true, the receiver must request every cell.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RepairNudge(int Bucket, bool Whole) : PeerMessage;
+internal sealed record RepairNudge(int Bucket, bool Whole) : PeerMessage;

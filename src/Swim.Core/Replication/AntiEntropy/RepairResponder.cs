@@ -1,10 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Packs;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// The responding side of repair (anti-entropy): it serves the requests for cells and coded symbols that a peer's <c>Repairer</c> sends.

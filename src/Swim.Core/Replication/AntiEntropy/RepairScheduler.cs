@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Starts the periodic background repairs, which eventually deliver whatever push and gossip have lost. It always picks the peer that has

@@ -1,7 +1,7 @@
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Remembers the members with which this node has completed a repair (anti-entropy) exchange since it started. After such a repair, this
@@ -69,7 +69,7 @@ internal sealed class RepairedPeerTracker(TurnContext turn)
     /// Handles a change of the members. The peers that have <paramref name="returned"/> may bring new work, so earlier repairs with them
     /// are outdated.
     /// </summary>
-    public void OnPlacement(Placement? previous, IEnumerable<NodeId> returned)
+    public void OnPlacement(PlacementView? previous, IEnumerable<NodeId> returned)
     {
         var hasRemoval = previous?.OtherHolders.Any(member => previous.IsDown(member) && turn.Placement.HasLeft(member)) == true;
         if (hasRemoval) _repairedSinceRemoval.Clear();

@@ -1,10 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Collection;
-using Swim.Core.Replication.Push;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Runs anti-entropy repair, which compares this node's buckets with a peer's and fetches the cells that push and gossip have missed. It

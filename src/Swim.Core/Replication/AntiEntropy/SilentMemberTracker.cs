@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Remembers the buckets for which <see cref="InitialSync"/> stopped waiting before a live member had responded, for example because

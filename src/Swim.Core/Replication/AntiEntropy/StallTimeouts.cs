@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Tracks how long a repair exchange with each peer may go without a response before it is restarted. The timeout doubles with each stall,

@@ -1,15 +1,13 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Encodes the coded symbols that repair uses to find differing cells. Each symbol has 8 bytes for the sum and 4 bytes for the checksum,
 /// both little endian, followed by the count as a zigzag LEB128 number. The count is usually short, because counts shrink as the index
 /// grows.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class SymbolCodec
+internal static class SymbolCodec
 {
     private const int FixedBytes = 12;
 

@@ -1,6 +1,4 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Finds the difference between a local set of items (<c>mine</c>) and a remote set of which only coded symbols are known. Repair uses it
@@ -12,8 +10,7 @@ namespace Swim.Core.Replication.Repair;
 /// 1.7 symbols per difference are enough. Decoding terminates for any input, because it never peels more items than there are symbols,
 /// which is the most that a valid table can reveal.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SymbolDecoder(IEnumerable<ulong> mine)
+internal sealed class SymbolDecoder(IEnumerable<ulong> mine)
 {
     private readonly SymbolEncoder _localEncoder = new(mine);
 

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Computes the coded symbols of a set on demand, for a peer's <c>SymbolDecoder</c>. The code is rateless: a longer sequence of symbols
 /// starts with every shorter one. The items must be distinct, well-distributed hashes.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SymbolEncoder
+internal sealed class SymbolEncoder
 {
     private readonly ulong[] _items;
     private readonly SymbolWalk[] _walks;

@@ -1,6 +1,4 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Replication.Repair;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Enumerates the indexes of the coded symbols that contain an item, in ascending order. The sequence is pseudorandom and depends only on
@@ -11,8 +9,7 @@ namespace Swim.Core.Replication.Repair;
 /// <c>CodedSymbol</c>, with alpha = 0.5. The step from i is drawn from the inverse of P(step &gt; s) = ((i + 1.5) / (i + s + 1.5))^2. The
 /// arithmetic uses only IEEE 754 addition, multiplication, division, square root and ceiling, which give the same result on every machine.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public struct SymbolWalk(ulong item)
+internal struct SymbolWalk(ulong item)
 {
     private const double Unit = 1.0 / (1UL << 53);
     private ulong _state = item;

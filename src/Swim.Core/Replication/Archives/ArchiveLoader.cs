@@ -1,8 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Packs;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Loads archived workflows from history files into memory on demand, and evicts them again shortly afterward. The unit of loading is an

@@ -1,6 +1,6 @@
-using Swim.Core.Cells;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Packs;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Keeps reads of archive entries within the node's memory, on behalf of <c>ArchiveLoader</c>. The size of an entry is unknown until it is

@@ -1,6 +1,6 @@
-using Swim.Core.Cells.Packs;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Packs;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Runs I/O jobs on history files, which store archived workflows. The core can't perform I/O itself, so this class passes each job to the

@@ -1,7 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Replication.Packs;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Lets the code that loads archived workflows call the layers above replication, without depending on them. <c>ReplicaComponents</c>

@@ -1,7 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Packs;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// A job that the host runs on its reading thread. It reads archive entries from history files in order, until the wanted entries add up to

@@ -1,15 +1,12 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Packs;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Specifies when finished workflows are archived ("sealed") from memory to history files, and how those files are maintained. See
 /// docs/internals/history.md.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SealingOptions
+internal sealed record SealingOptions
 {
     private const long DefaultBeginBytes = 256 << 20;
 

@@ -1,12 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Consensus.Checks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
-using Swim.Core.Replication.Repair;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Consensus;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// The entry point of the consensus protocol that gives each run of a workflow method (a workflow written as code) a single journal of its

@@ -1,8 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Consensus;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// The stages through which a planner, the node that drives a workflow method's run, passes to lead that run's journal. A term (a ballot,

@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Consensus;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// The proposer of Multi-Paxos (Lamport 2001), which gives each run of a workflow method a single journal, even across restarts and
@@ -340,7 +338,7 @@ internal sealed class Proposer(
         }
 
         // Each term and writer ID (part `C` of the key) has its own cell, so that if the journal ever forks, both branches can be detected.
-        writes.Write(new CellKey(leadership.Root.Id, CellKind.FirmEntry, leadership.Term.Key with { C = store.Writer }),
+        writes.Write(new CellKey(leadership.Root.Id, CellKind.CommitMarker, leadership.Term.Key with { C = store.Writer }),
             CommittedEntry.Encode(leadership.Tail!));
         leadership.PendingTailSerial = null;
         leadership.Stage = LeadershipStage.Open;

@@ -1,7 +1,6 @@
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
 
-namespace Swim.Core.Consensus;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Determines how many of a bucket's home owners (its regular replicas) must confirm a write to a workflow method's journal. Normally that

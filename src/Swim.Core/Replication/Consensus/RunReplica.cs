@@ -1,12 +1,9 @@
 using MessagePack;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Consensus;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// A view of this node's replica of a workflow method run, with the values that consensus compares: the highest Paxos term, the journal's

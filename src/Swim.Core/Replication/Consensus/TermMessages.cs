@@ -1,10 +1,9 @@
 using MessagePack;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Consensus;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// A planner's request for a vote on the journal of one workflow method run. The planner is the node that drives the run, and a term is its

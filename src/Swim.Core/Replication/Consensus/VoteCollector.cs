@@ -1,10 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
-using Swim.Core.Replication.Repair;
+using Swim.Core.State;
 
-namespace Swim.Core.Consensus;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Sends the Paxos vote requests of a planner, the node that drives a workflow method's run, to the run's other owners, and counts their

@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
-using Swim.Core.Replication.Repair;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Consensus;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// The Paxos acceptor for the journals of workflow methods (see <c>Proposer</c>). It runs on each home owner (regular replica) of a run,

@@ -1,10 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
-using Swim.Core.Replication.Repair;
+using Swim.Core.State;
 
-namespace Swim.Core.Consensus;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Decides whether this node may vote on the journals of workflow methods. Quorums on two different rings need not overlap. So after a

@@ -1,8 +1,6 @@
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
 
-namespace Swim.Core.Consensus;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Selects the owners that get a vote request or a quorum check. Usually those are only the quorum that has just been sent the writes. The

@@ -1,9 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Collection;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Identifies child workflows that are left over from an earlier use of a key. After a workflow is deleted, its key can be used again, and

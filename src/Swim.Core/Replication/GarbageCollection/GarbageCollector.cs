@@ -1,16 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Writers;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Replication.Collection;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Deletes expired workflows in a way that keeps them from coming back. Replicas only merge, so simply dropping a workflow would let any

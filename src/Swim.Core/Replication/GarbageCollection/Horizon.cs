@@ -1,7 +1,7 @@
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Collection;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Computes the horizon for <c>GarbageCollector</c>: the time up to which this node has received everything that any member stored. Every

@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Collection;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Keeps successive uses of the same key from being merged. After a workflow is deleted, its key can be used again, and the new workflow

@@ -1,8 +1,8 @@
 using MessagePack;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Collection;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Identifies an open workflow that is old enough for the other owners to have finished and purged it. A restarted node lists such

@@ -1,11 +1,10 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Replication.Collection;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Writes the system cells from which <see cref="ClusterOriginTracker"/> detects that two separate clusters have joined. That matters for
@@ -51,7 +50,7 @@ internal sealed class OriginWriter(TurnContext turn, CellStore store, CellWriter
     /// Records an origin with the previous members when a new member appears. The work may have become old since the collector's last
     /// round, for example while the machine was asleep.
     /// </summary>
-    public void OnPlacement(Placement previous)
+    public void OnPlacement(PlacementView previous)
     {
         if (Origins.Count > 0 || turn.Placement.OtherHolders.All(member => previous.Find(member) is not null)) return;
         if (WouldKnowOrigin(previous) && NeedsOrigin(turn.Now.WallMs)) RecordOrigin(MembersOf(previous));
@@ -88,11 +87,11 @@ internal sealed class OriginWriter(TurnContext turn, CellStore store, CellWriter
         turn.Outbox.Notify(new ClustersJoined());
     }
 
-    private static IEnumerable<NodeId> MembersOf(Placement placement) => placement.OtherHolders.Concat(placement.LeftMembers);
+    private static IEnumerable<NodeId> MembersOf(PlacementView placement) => placement.OtherHolders.Concat(placement.LeftMembers);
 
     // Returns true if this node would have received the origin if there were one. A new member may receive old work before it receives the
     // system bucket, which has the origin.
-    private bool WouldKnowOrigin(Placement placement) => readiness.HasExchanged || !placement.OtherHolders.Any();
+    private bool WouldKnowOrigin(PlacementView placement) => readiness.HasExchanged || !placement.OtherHolders.Any();
 
     // Members write one second apart, in the order of their IDs, because one origin cell is enough and each cell stays forever.
     private bool HasWaitedForTurn()

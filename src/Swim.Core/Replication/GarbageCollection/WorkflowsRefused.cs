@@ -1,15 +1,13 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Replication.Collection;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Tells the receiver that the sender rejects these workflows as already deleted. They were submitted before the bucket's low-water mark,
 /// up to which the sender has seen every submission, yet the sender doesn't have them.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkflowsRefused(int Bucket, IReadOnlyList<WorkflowId> Workflows) : PeerMessage
+internal sealed record WorkflowsRefused(int Bucket, IReadOnlyList<WorkflowId> Workflows) : PeerMessage
 {
     /// <summary>The maximum number of workflows in one message.</summary>
     public const int CountMax = 4_096;

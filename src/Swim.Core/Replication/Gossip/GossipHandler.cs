@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Gossip;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Spreads new writes by gossip where a direct push from the writer would reach too many nodes. That applies to the system bucket, which

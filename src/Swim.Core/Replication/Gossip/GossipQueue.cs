@@ -1,7 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Gossip;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Holds the new writes (rumors) that this node still has to pass on, and chooses the peers for each round of gossip. It implements rumor

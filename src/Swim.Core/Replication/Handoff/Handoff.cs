@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Repair;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Handoff;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Hands off the buckets that this node stores but shouldn't to their home owners, which the hash ring assigns to them, and then drops
@@ -48,7 +46,7 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
     // This caches the buckets that this node shouldn't store. It is recomputed when the placement changes or the store opens another
     // bucket.
     private List<int> _foreignBuckets = [];
-    private (Placement? Placement, long Opened) _foreignBucketsKey;
+    private (PlacementView? Placement, long Opened) _foreignBucketsKey;
 
     // Numbers start at a random value, so that a response to an offer from before a restart can't match a new offer.
     private long _lastRequestNumber = (long)(turn.Prng.NextUInt64() >> 34);

@@ -1,6 +1,5 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Repair;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication;

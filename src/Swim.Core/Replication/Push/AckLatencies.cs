@@ -1,7 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Push;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Measures how long each peer takes to acknowledge a push, including its disk sync. As in TCP, only one push is timed at a time.

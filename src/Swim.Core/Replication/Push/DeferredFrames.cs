@@ -1,6 +1,6 @@
-using Swim.Core.Cells;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Push;
+namespace Swim.Core.Replication;
 
 /// <summary>Holds the frames that one peer hasn't been sent yet. It has at most one for each bucket, because it merges them.</summary>
 internal sealed class DeferredFrames

@@ -1,9 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Push;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Buffers received frames (batches of replicated cells) whose timestamps are slightly in the future, until they are due. The writes of a

@@ -1,11 +1,9 @@
 using MessagePack;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Gossip;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Push;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Defines the wire format of the messages that spread new writes, and of memory reports. See <c>ReplicationAcks</c> for the push protocol.

@@ -1,15 +1,12 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Push;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Carries a node's new writes to another owner, with one or more frames for each bucket. See <c>ReplicationAcks</c> for the push protocol.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PushCells(IReadOnlyList<DeltaFrame> Frames) : PeerMessage
+internal sealed record PushCells(IReadOnlyList<DeltaFrame> Frames) : PeerMessage
 {
     internal override bool JoinsTurn => true;
 }
@@ -18,8 +15,7 @@ public sealed record PushCells(IReadOnlyList<DeltaFrame> Frames) : PeerMessage
 /// Acknowledges that all writes of <paramref name="Writer"/> in the bucket, up to sequence number <paramref name="SeenUpTo"/>, are on the
 /// sender's disk.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PushAck(int Bucket, ulong Writer, ulong SeenUpTo) : PeerMessage
+internal sealed record PushAck(int Bucket, ulong Writer, ulong SeenUpTo) : PeerMessage
 {
     /// <summary>
     /// Gets a range of later writes that are on the sender's disk too. Only a new owner sets it, while it is still copying the writes in

@@ -1,9 +1,9 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Replication.Push;
+namespace Swim.Core.Replication;
 
 /// <summary>Specifies which owners get a write at once. The others get it in their next batch. Higher values include lower ones.</summary>
 internal enum PushUrgency : byte
@@ -46,7 +46,7 @@ internal static class PushUrgencies
         if (cell.Key.Kind == CellKind.Status && IsAtMostOnce(definition, cell.Key.Subkey.A)) return Of(submission.Ack);
 
         // A method's steps are confirmed together with its next decision, and a commit mark only repeats what the votes have shown.
-        var isBetweenDecisions = cell.Key.Kind == CellKind.FirmEntry
+        var isBetweenDecisions = cell.Key.Kind == CellKind.CommitMarker
             || (workflow.Lineage is not null && workflow.Root?.Definition?.Kind == WorkflowKind.Method);
         var isClaim = cell is { Key.Kind: CellKind.Status, Status.State: TaskState.Claimed or TaskState.Running };
         return isBetweenDecisions || isClaim ? PushUrgency.None : Of(submission.Ack);

@@ -1,9 +1,9 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Push;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Sends this node's writes to the other owners, and decides when. Each network write wakes several threads on both nodes, so a frame goes
@@ -34,7 +34,7 @@ internal sealed class Pusher(TurnContext turn, CellStore store, ReplicationAcks 
 
     // When all deferred frames must be sent, or null if none has been deferred since they last were.
     private long? _dueTicks;
-    private Placement? _placement;
+    private PlacementView? _placement;
 
     /// <summary>Makes the end of this turn send the bucket's frames to enough owners for this durability level.</summary>
     public void Expedite(int bucket, AckLevel level)

@@ -1,10 +1,9 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Push;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Tracks which of this node's writes each owner has on disk. Durability levels and garbage collection rely on that knowledge. A bucket's
@@ -187,7 +186,7 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
     }
 
     /// <summary>Forgets former owners, which may drop the bucket, and restarted peers, which may have a new disk.</summary>
-    public void OnPlacement(Placement? previous)
+    public void OnPlacement(PlacementView? previous)
     {
         foreach (var key in _progress.Keys.Where(key => !Holds(key.Peer, key.Bucket) || HasRestarted(key.Peer)).ToList()) Forget(key);
 

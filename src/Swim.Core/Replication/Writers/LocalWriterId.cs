@@ -1,9 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Writers;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Manages the writer ID under which this node numbers its writes. A sequence number must never be used twice under one ID. So the node

@@ -1,8 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Writers;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Keeps retired writer IDs from returning to a bucket's causal context, by filtering received contexts before they are merged. A node

@@ -1,9 +1,7 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Writers;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Reports that a bucket's causal context has many writer IDs, all of which are in use or referenced by stored cells. It is issued once for
@@ -11,8 +9,7 @@ namespace Swim.Core.Replication.Writers;
 /// </summary>
 /// <param name="Bucket">The number of the bucket.</param>
 /// <param name="Writers">The number of writer IDs.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ManyWriters(int Bucket, int Writers) : Notice;
+internal sealed record ManyWriters(int Bucket, int Writers) : Notice;
 
 /// <summary>
 /// Limits the number of writer IDs in each bucket's causal context, which records the writes seen from each ID. A node often takes a new

@@ -1,9 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
+using Swim.Core.State;
 
-namespace Swim.Core.Replication.Writers;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Removes obsolete writer IDs from the causal contexts of buckets. A node numbers its writes under a writer ID, and a context has an entry

@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 
-namespace Swim.Core.Execution;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Remembers the attempts of <c>at_most_once</c> tasks that were dispatched to this process. A planner that was cut off repeats its

@@ -1,19 +1,16 @@
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
-using Swim.Core.Ownership;
-using Swim.Core.Planning;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Execution;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The context in which <c>SchedulerCore</c>, the side of a node that runs tasks, handles one input: the current time, the view of the
 /// cluster, and the outbox for its actions. A credit is a free slot that is promised to a planner, and a turn is a batch of inputs that are
 /// handled together.
 /// </summary>
-internal readonly record struct ExecutorContext(Now Now, Placement Placement, Outbox Outbox)
+internal readonly record struct ExecutorContext(Now Now, PlacementView Placement, Outbox Outbox)
 {
     /// <summary>The slot groups whose credits are granted at the end of the turn, or null if credits are granted immediately.</summary>
     public List<SlotGroup>? DeferredGrants { get; init; }

@@ -1,8 +1,7 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Execution;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Tracks the leases of an executor's attempts with <c>consistency: majority</c>, by the monotonic clock. An attempt whose lease isn't

@@ -1,9 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Execution;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Buffers one attempt's notes (its log entries and latest checkpoint) on the node that runs it, and resends them to the planner until an

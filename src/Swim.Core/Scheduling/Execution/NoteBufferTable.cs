@@ -1,8 +1,7 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Execution;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Holds a <c>NoteBuffer</c> for each attempt that is running on this node and has written notes, which are log entries and checkpoints.

@@ -1,12 +1,9 @@
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
-using Swim.Core.Ownership;
-using Swim.Core.Planning;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Execution;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The executor's queue of attempt outcomes. It resends each outcome, with backoff, until an owner has it on disk. It then remembers the
@@ -122,7 +119,7 @@ internal sealed class OutcomeReporter
     }
 
     // The outcome goes to the dispatching planner first, and then to each acting owner in turn, because any of them may commit it.
-    private static NodeId NextOwner(Placement placement, PendingOutcome pending)
+    private static NodeId NextOwner(PlacementView placement, PendingOutcome pending)
     {
         var owners = placement.ActingOwners(Buckets.BucketOf(pending.End.Attempt.Workflow.Place));
         return (pending.Tries == 0 && !placement.IsDown(pending.Planner)) || owners.Length == 0

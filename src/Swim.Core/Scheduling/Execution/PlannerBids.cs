@@ -1,8 +1,7 @@
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Execution;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// An executor's view of the tasks that are waiting at one planner: the planner's bids, less the credits (promised free slots) granted

@@ -1,9 +1,8 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Execution;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The running attempts in a set of slots that can be stopped for a task with a higher priority. It chooses the attempt to preempt: the

@@ -1,13 +1,8 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
-using Swim.Core.Ownership;
-using Swim.Core.Planning;
-using Swim.Core.Planning.Majority;
-using Swim.Core.Pools;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Execution;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The executor: the side of a node that runs tasks. It promises its free slots to planners (the nodes that decide what a workflow runs
@@ -36,8 +31,7 @@ namespace Swim.Core.Execution;
 /// <item>A dispatch for another epoch of this node never starts an attempt, because an earlier process may already have started it.</item>
 /// </list>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SchedulerCore
+internal sealed class SchedulerCore
 {
     /// <summary>The number of finished attempts that are remembered, so that a delayed dispatch doesn't run one again.</summary>
     public const int RememberedMax = 4_096;
@@ -76,7 +70,7 @@ public sealed class SchedulerCore
 
     /// <summary>True if <c>EndTurn</c> must grant the node's own slots.</summary>
     private bool _mustGrant;
-    private Placement? _placement;
+    private PlacementView? _placement;
     private long _nextHeartbeatTicks;
 
     /// <summary>When the pending lease timer is due, or <c>long.MaxValue</c> if none is set.</summary>
@@ -109,7 +103,7 @@ public sealed class SchedulerCore
     }
 
     /// <summary>Returns the health and load of the worker with the given ID.</summary>
-    public Pools.Elastic.WorkerLoad LoadOf(string worker) => _workers.Find(worker)?.Load ?? default;
+    public WorkerLoad LoadOf(string worker) => _workers.Find(worker)?.Load ?? default;
 
     /// <summary>True if nothing is running and every outcome is on an owner's disk.</summary>
     public bool IsIdle => _running.Count == 0 && WorkerAttempts == 0 && _outcomes.Count == 0;
@@ -140,7 +134,7 @@ public sealed class SchedulerCore
     public void Start(Now now, Outbox outbox) => outbox.SetTimer(new NodeTimer(TickTimer, 0, 0), now.After(TickPeriod));
 
     /// <summary>Applies a change of the member list, and frees the credits of planners that are gone.</summary>
-    public void OnPlacement(Now now, Placement placement, Outbox outbox)
+    public void OnPlacement(Now now, PlacementView placement, Outbox outbox)
     {
         _placement = placement;
         _ledger.Keep(placement);

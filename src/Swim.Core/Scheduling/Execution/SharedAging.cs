@@ -1,7 +1,6 @@
-using Swim.Core.Planning.Queue;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Execution;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Keeps one tenant's old backlog on one planner from outranking another tenant's new task on another planner. Where tasks have fairness

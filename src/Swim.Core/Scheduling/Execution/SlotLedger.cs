@@ -1,12 +1,9 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
-using Swim.Core.Ownership;
-using Swim.Core.Planning;
-using Swim.Core.Planning.Queue;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Execution;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The executor's side of work stealing: it promises each free slot, as a credit, to one planner at a time. Planners with waiting tasks
@@ -14,8 +11,7 @@ namespace Swim.Core.Execution;
 /// sides exchange running totals of the credits granted, used and returned, so a lost, repeated or late message is corrected by the next
 /// one.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SlotLedger(int slots)
+internal sealed class SlotLedger(int slots)
 {
     /// <summary>A planner that hasn't answered a recall after this many calls of <see cref="RecallAgain"/> loses its credits.</summary>
     public const int SilentMax = 8;
@@ -85,7 +81,7 @@ public sealed class SlotLedger(int slots)
     /// <summary>
     /// Keeps only the accounts of planners that are up and haven't restarted. The credits of the others become free again.
     /// </summary>
-    public void Keep(Placement placement)
+    public void Keep(PlacementView placement)
     {
         foreach (var (planner, account) in _accounts.ToList())
         {

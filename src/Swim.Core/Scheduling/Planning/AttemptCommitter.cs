@@ -1,23 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Crdt;
-using Swim.Core.Planning.Claims;
-using Swim.Core.Planning.Control;
-using Swim.Core.Planning.Health;
-using Swim.Core.Planning.Holds;
-using Swim.Core.Planning.Majority;
-using Swim.Core.Planning.Methods;
-using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Stores the outcomes that executors report: an attempt's success, failure or stop becomes cells (replicated records) of its workflow.

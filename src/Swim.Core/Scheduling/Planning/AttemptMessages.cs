@@ -1,9 +1,7 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Majority;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Tells an executor to run an attempt. The planner resends it until the executor lists the attempt in a heartbeat or reports its outcome.
@@ -19,8 +17,7 @@ namespace Swim.Core.Planning;
 /// <param name="Tool">The tool's name.</param>
 /// <param name="Arguments">A JSON object in UTF-8, with all references resolved.</param>
 /// <param name="Timeout">How long the attempt may run.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Dispatch(
+internal sealed record Dispatch(
     AttemptId Attempt, ulong PlannerEpoch, ulong ExecutorEpoch, long CreditsUsed, string Tool, ReadOnlyMemory<byte> Arguments,
     TimeSpan Timeout) : PeerMessage
 {
@@ -67,8 +64,7 @@ public sealed record Dispatch(
 /// <summary>
 /// Tells an executor to stop an attempt. The executor reports the outcome as usual, and reports an unknown attempt as stopped.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StopAttempt(AttemptId Attempt) : PeerMessage
+internal sealed record StopAttempt(AttemptId Attempt) : PeerMessage
 {
     /// <summary>
     /// The epoch in which the executor was given the attempt, or 0 if the sender doesn't wait for an answer. An executor that has restarted
@@ -84,8 +80,7 @@ public sealed record StopAttempt(AttemptId Attempt) : PeerMessage
 }
 
 /// <summary>Tells the planner that the executor did not start a dispatched attempt, for example because it had no free slot.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AttemptHandedBack(AttemptId Attempt) : PeerMessage
+internal sealed record AttemptHandedBack(AttemptId Attempt) : PeerMessage
 {
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;
@@ -94,16 +89,14 @@ public sealed record AttemptHandedBack(AttemptId Attempt) : PeerMessage
 /// <summary>
 /// An executor's heartbeat. It lists the attempts that are running on the sender and belong to buckets that the receiver plans.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AttemptsRunning(ulong ExecutorEpoch, IReadOnlyList<AttemptId> Attempts) : PeerMessage
+internal sealed record AttemptsRunning(ulong ExecutorEpoch, IReadOnlyList<AttemptId> Attempts) : PeerMessage
 {
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;
 }
 
 /// <summary>Reports the outcome of an attempt. The executor resends it until an owner has committed it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AttemptEnded(AttemptId Attempt, AttemptOutcome Outcome) : PeerMessage
+internal sealed record AttemptEnded(AttemptId Attempt, AttemptOutcome Outcome) : PeerMessage
 {
     internal override bool JoinsTurn => true;
 
@@ -136,8 +129,7 @@ public sealed record AttemptEnded(AttemptId Attempt, AttemptOutcome Outcome) : P
 }
 
 /// <summary>Tells an executor to stop resending an outcome, because an owner has it on disk or it can never matter.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AttemptEndedAck(AttemptId Attempt) : PeerMessage
+internal sealed record AttemptEndedAck(AttemptId Attempt) : PeerMessage
 {
     /// <summary>
     /// True if the task has a compensation, so the owner also wants any later outcome of the handler, marked as

@@ -1,9 +1,9 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.State;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Stores the log entries and checkpoints (together called notes) that executors send for their attempts. An attempt's log is a ring of

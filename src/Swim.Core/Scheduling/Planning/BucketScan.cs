@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Iterates over the open workflows of a set of buckets. The scan can stop at any workflow and resume in a later turn, so that a large

@@ -1,9 +1,7 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Tells an executor how many credits (promised free slots) a planner wants, and how many it has used or returned. The counters are totals
@@ -15,8 +13,7 @@ namespace Swim.Core.Planning;
 /// <param name="Reserve">The number of additional credits that the planner would like to keep while no other planner needs them.</param>
 /// <param name="Used">The total number of credits spent on dispatches.</param>
 /// <param name="Returned">The total number of credits returned unused.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CreditDemand(ulong PlannerEpoch, ulong ExecutorEpoch, int Demand, int Reserve, long Used, long Returned) : PeerMessage
+internal sealed record CreditDemand(ulong PlannerEpoch, ulong ExecutorEpoch, int Demand, int Reserve, long Used, long Returned) : PeerMessage
 {
     /// <summary>The worker group whose slots are requested, or 0 for the executor's own slots.</summary>
     public long Group { get; init; }
@@ -43,8 +40,7 @@ public sealed record CreditDemand(ulong PlannerEpoch, ulong ExecutorEpoch, int D
 /// <param name="Recall">
 /// True if the planner should return the credits that it doesn't need now, usually because other planners have waiting tasks.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CreditGrant(ulong ExecutorEpoch, ulong PlannerEpoch, long Granted, bool Recall) : PeerMessage
+internal sealed record CreditGrant(ulong ExecutorEpoch, ulong PlannerEpoch, long Granted, bool Recall) : PeerMessage
 {
     internal override bool JoinsTurn => true;
 
@@ -75,8 +71,7 @@ public sealed record CreditGrant(ulong ExecutorEpoch, ulong PlannerEpoch, long G
 /// The highest priority that is still waiting for these slots, or null. The planner must not spend a credit on a lower priority.
 /// </param>
 /// <param name="IsPreempting">True while a preempted attempt has not stopped yet.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct SlotLoad(int Spare, Priority Lowest, int Preemptible, Priority? Waiting = null, bool IsPreempting = false)
+internal readonly record struct SlotLoad(int Spare, Priority Lowest, int Preemptible, Priority? Waiting = null, bool IsPreempting = false)
 {
     /// <summary>Returns true if a running attempt can be preempted for a task with the given priority.</summary>
     public bool YieldsTo(Priority priority) => Preemptible > 0 && Lowest > priority;
@@ -85,8 +80,7 @@ public readonly record struct SlotLoad(int Spare, Priority Lowest, int Preemptib
 /// <summary>
 /// Tells an executor to stop one preemptible attempt in a slot group, to free a slot for a task with the given, higher priority.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Preempt(ulong ExecutorEpoch, long Group, Priority Priority) : PeerMessage
+internal sealed record Preempt(ulong ExecutorEpoch, long Group, Priority Priority) : PeerMessage
 {
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;

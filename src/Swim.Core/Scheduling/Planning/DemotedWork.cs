@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
+using Swim.Core.State;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Decides which workflows a demoted node leaves to the other members. It knows that they are running everything that they have, so it
@@ -16,7 +14,7 @@ internal sealed class DemotedWork(TurnContext turn, CellStore store, Replication
     private const long DetectionMs = 60_000;
 
     // The time of the newest write that this node has from another node. It is found once for each placement, and only after a restart.
-    private (Placement? Placement, long Ms) _lastContact;
+    private (PlacementView? Placement, long Ms) _lastContact;
 
     public bool IsActive => turn.Placement?.IsDemoted == true;
 

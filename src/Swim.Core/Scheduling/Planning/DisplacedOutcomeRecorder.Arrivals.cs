@@ -1,13 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <content>
 /// This part inspects incoming cells before they are merged. It finds the outcomes that the merge would erase without a trace: a skip, an

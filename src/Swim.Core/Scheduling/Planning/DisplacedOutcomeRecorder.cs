@@ -1,11 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Records the outcome that a task had before a merge replaced (displaced) it with another. A task has one status cell. If both sides of a

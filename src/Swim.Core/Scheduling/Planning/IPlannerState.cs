@@ -1,8 +1,4 @@
-using Swim.Core.Planning.Claims;
-using Swim.Core.Planning.Holds;
-using Swim.Core.Planning.Majority;
-
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>The planner's components that know why a task is waiting, which <c>swim explain</c> reads.</summary>
 internal interface IPlannerState

@@ -1,10 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Finds the open workflows that must be replanned after this node starts or takes over buckets. It scans one step per turn, so that a

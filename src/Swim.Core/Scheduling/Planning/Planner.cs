@@ -1,18 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Claims;
-using Swim.Core.Planning.Control;
-using Swim.Core.Planning.FollowUps;
-using Swim.Core.Planning.Holds;
-using Swim.Core.Planning.Methods;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Workflows.Control;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Advances workflows: it claims ready tasks against credits (free slots that executors have promised), and handles lost executors, retries

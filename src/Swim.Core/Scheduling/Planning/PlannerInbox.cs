@@ -1,11 +1,8 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning.Claims;
-using Swim.Core.Planning.Holds;
-using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Routes messages from executors, voters and other planners to the planner's components. Reports about attempts are stored only if this

@@ -1,12 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Collection;
-using Swim.Core.Replication.Repair;
-using Swim.Core.Runs;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Determines whether this node may currently plan a workflow (decide which of its tasks start) or commit its results. That depends on the

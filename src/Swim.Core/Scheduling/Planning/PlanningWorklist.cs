@@ -1,9 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Planning.Claims;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Collects the workflows that this node must plan before the current turn (batch of inputs) ends, and passes them to the <c>Planner</c>.

@@ -1,16 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Claims;
-using Swim.Core.Planning.Health;
-using Swim.Core.Planning.Limits;
-using Swim.Core.Planning.Queue;
-using Swim.Core.Planning.WorkStealing;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Holds the components in which a ready task waits before it is claimed: timers, pauses, circuit breakers, limits, the ready queue and the

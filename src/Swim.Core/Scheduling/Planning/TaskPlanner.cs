@@ -1,19 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Planning.Claims;
-using Swim.Core.Planning.Control;
-using Swim.Core.Planning.Holds;
-using Swim.Core.Planning.Majority;
-using Swim.Core.Planning.Methods;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Chooses the next action for one task, and performs it. Planning a task again is harmless, so <see cref="Planner"/> calls this whenever

@@ -1,10 +1,8 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning.WorkStealing;
-using Swim.Core.Pools;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Detects ready tasks that no worker can run, for example after a handler was renamed, and warns about them. The tasks don't fail, because

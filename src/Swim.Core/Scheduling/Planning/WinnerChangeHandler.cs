@@ -1,14 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
-using Swim.Core.Planning.Claims;
-using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Applies a workflow's <c>on_winner_change</c> policy. After a partition, a merge can replace a result that a dependent task has already

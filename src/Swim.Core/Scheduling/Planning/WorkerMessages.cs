@@ -1,9 +1,7 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>The part of a <c>Dispatch</c> that is only needed for a task that runs on a worker.</summary>
 /// <param name="Group">The worker group whose credit was spent, or 0 if the dispatch was rebuilt from the cells.</param>
@@ -11,8 +9,7 @@ namespace Swim.Core.Planning;
 /// <param name="Namespace">The workflow's namespace.</param>
 /// <param name="Trace">The submitter's trace context, as in <see cref="SubmitCommand.Trace"/>.</param>
 /// <param name="Checkpoint">The JSON that an earlier attempt saved, or empty if there is none.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkerTerms(long Group, string Capabilities, string Namespace, string Trace, ReadOnlyMemory<byte> Checkpoint)
+internal sealed record WorkerTerms(long Group, string Capabilities, string Namespace, string Trace, ReadOnlyMemory<byte> Checkpoint)
 {
     /// <summary>The headers of the top-level workflow, as in <see cref="SubmissionOptions.Headers"/>.</summary>
     internal ReadOnlyMemory<byte> Headers { get; init; }
@@ -39,15 +36,13 @@ public sealed record WorkerTerms(long Group, string Capabilities, string Namespa
 }
 
 /// <summary>An attempt that a worker is running, and its latest progress.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct HeldAttempt(AttemptId Attempt, TaskProgress? Progress);
+internal readonly record struct HeldAttempt(AttemptId Attempt, TaskProgress? Progress);
 
 /// <summary>
 /// The heartbeat for attempts that run on the sender's connected workers. If a claim names another node, the planner moves it to the
 /// sender.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AttemptsHeld(ulong ExecutorEpoch, IReadOnlyList<HeldAttempt> Attempts) : PeerMessage
+internal sealed record AttemptsHeld(ulong ExecutorEpoch, IReadOnlyList<HeldAttempt> Attempts) : PeerMessage
 {
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;
@@ -58,8 +53,7 @@ public sealed record AttemptsHeld(ulong ExecutorEpoch, IReadOnlyList<HeldAttempt
 /// executor waits for a handler that keeps running after it was told to stop. The message is repeated every second, so it also reaches a
 /// node that the worker has moved to.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AttemptHasKey(AttemptId Attempt) : PeerMessage
+internal sealed record AttemptHasKey(AttemptId Attempt) : PeerMessage
 {
     /// <summary>
     /// True if a success still counts while the executor waits for the handler to stop. The workflow then knows of that success before it
@@ -85,8 +79,7 @@ public sealed record AttemptHasKey(AttemptId Attempt) : PeerMessage
 /// <param name="Entries">The log entries, oldest first.</param>
 /// <param name="Version">The checkpoint's version, or 0 if the message has no checkpoint.</param>
 /// <param name="Checkpoint">The checkpoint as JSON.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AttemptNotes(
+internal sealed record AttemptNotes(
     AttemptId Attempt, ulong Source, long First, IReadOnlyList<LogEntry> Entries, long Version,
     ReadOnlyMemory<byte> Checkpoint) : PeerMessage
 {
@@ -103,8 +96,7 @@ public sealed record AttemptNotes(
 /// True if the workflow only has space left for the logs of failed attempts. The executor then keeps the entries until the attempt
 /// finishes.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AttemptNotesAck(AttemptId Attempt, ulong Source, long Next, long Version, bool IsLogFull) : PeerMessage
+internal sealed record AttemptNotesAck(AttemptId Attempt, ulong Source, long Next, long Version, bool IsLogFull) : PeerMessage
 {
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;

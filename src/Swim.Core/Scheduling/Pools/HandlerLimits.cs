@@ -1,9 +1,8 @@
 using MessagePack;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Pools;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The limits that a worker declares for one handler. They travel in the <c>WorkerCatalog</c> and aren't stored, so a planner learns a

@@ -1,17 +1,15 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Pools;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The latest catalog of workers from each member of the cluster. Planners use it to find the workers for a task. It is immutable, so any
 /// thread may read it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PoolDirectory
+internal sealed class PoolDirectory
 {
     /// <summary>A directory without any workers.</summary>
     public static readonly PoolDirectory Empty = new(ImmutableSortedDictionary<NodeId, WorkerCatalog>.Empty);
@@ -32,7 +30,7 @@ public sealed class PoolDirectory
             : new PoolDirectory(Catalogs.SetItem(node, catalog));
 
     /// <summary>Returns a directory without the catalogs of members that have restarted or left.</summary>
-    internal PoolDirectory WithoutDepartedMembers(Placement placement) => new(Catalogs.RemoveRange(
+    internal PoolDirectory WithoutDepartedMembers(PlacementView placement) => new(Catalogs.RemoveRange(
         Catalogs.Where(entry => placement.EpochOf(entry.Key) > entry.Value.Epoch || placement.HasLeft(entry.Key))
             .Select(entry => entry.Key)));
 

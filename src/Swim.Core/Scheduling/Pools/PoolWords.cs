@@ -1,16 +1,12 @@
-using System.ComponentModel;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Pools;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Builds the messages that explain why no worker can run a task, such as a missing pool, handler, capability or MCP server. Where
 /// possible, they suggest a similar name.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PoolWords
+internal static class PoolWords
 {
     private const int NamedMax = 16;
 

@@ -1,8 +1,7 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Pools;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Describes the workers of one node that serve the same pool with the same handlers and capabilities. Their slots are interchangeable, so
@@ -13,8 +12,7 @@ namespace Swim.Core.Pools;
 /// <param name="Tools">The full names of the handlers, in ordinal order.</param>
 /// <param name="Capabilities">The workers' capabilities, in ordinal order.</param>
 /// <param name="IsInProcess">True for handlers in the node's own process, whose attempts end when the node does.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkerGroup(long Number, string Pool, string[] Tools, string[] Capabilities, bool IsInProcess)
+internal sealed record WorkerGroup(long Number, string Pool, string[] Tools, string[] Capabilities, bool IsInProcess)
 {
     /// <summary>The maximum number of entries in <see cref="WorkerIds"/>.</summary>
     public const int NamedMax = 16;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Pools;
+namespace Swim.Core.Scheduling;
 
 /// <summary>The intervals and timeouts that workers, their nodes and planners must agree on.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class WorkerTiming
+internal static class WorkerTiming
 {
     /// <summary>How often a node pings each worker.</summary>
     public static readonly TimeSpan PingPeriod = TimeSpan.FromSeconds(1);

@@ -1,10 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Ownership;
-using Swim.Core.Planning.Queue;
+using Swim.Core.Placement;
 using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.WorkStealing;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Advertises a planner's backlog to executors, so that idle ones can steal its tasks by granting credits (promises of free slots). It
@@ -34,7 +33,7 @@ internal sealed class BacklogAdvertiser(TurnContext turn, SlotOfferTable offers,
 
     // The nearest nodes, starting with this one, on which this planner keeps a permanent reserve.
     private List<SlotOffer> _neighbors = [];
-    private Placement? _placement;
+    private PlacementView? _placement;
     private (long Queue, long Offers) _seenVersions;
     private long _nextUpdateTicks;
     private long _nextSweepTicks;
@@ -192,7 +191,7 @@ internal sealed class BacklogAdvertiser(TurnContext turn, SlotOfferTable offers,
 
     // Sets the reserves. Half of a node's slots are for its own planner, or all of them if it is alone. The other half is shared by the
     // planners that have the node as a neighbor.
-    private void OnPlacementChanged(Placement placement)
+    private void OnPlacementChanged(PlacementView placement)
     {
         offers.OnPlacementChanged(placement);
         foreach (var previous in _neighbors) previous.Reserve = default;

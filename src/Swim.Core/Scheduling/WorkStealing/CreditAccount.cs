@@ -1,9 +1,8 @@
 using Swim.Core.Membership;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.WorkStealing;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// A planner's balance of work-stealing credits with one executor, for one epoch (process lifetime) of that executor. A credit is a free

@@ -1,4 +1,4 @@
-namespace Swim.Core.Planning.WorkStealing;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Implements the placement strategy <c>learned</c>, which avoids the offers (nodes or worker groups) on which a tool has cost clearly more

@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Planning.WorkStealing;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Ranks the nodes or worker groups that can run the tasks of one <c>SlotPreference</c>, best first. This is the locality-aware part of

@@ -1,7 +1,7 @@
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.WorkStealing;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Decides which executors may steal the tasks of one line of the ready queue, which holds the tasks that can use the same slots. Executors

@@ -1,8 +1,8 @@
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.WorkStealing;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Implements the placement strategies, which choose among equally well located offers (nodes or worker groups) that have promised a free
@@ -11,7 +11,7 @@ namespace Swim.Core.Planning.WorkStealing;
 internal static class PlacementStrategies
 {
     /// <summary>Returns an offer's score for a task. The highest score wins, and the hash breaks ties.</summary>
-    public static (long, ulong) ScoreOf(Strategy strategy, SlotOffer offer, ulong taskHash, Placement placement)
+    public static (long, ulong) ScoreOf(Strategy strategy, SlotOffer offer, ulong taskHash, PlacementView placement)
     {
         var (node, _, group) = offer.Source;
         // Rendezvous hashing (Thaler, Ravishankar 1998): one hash for each unit of weight. Group 0 is the node's own slots.

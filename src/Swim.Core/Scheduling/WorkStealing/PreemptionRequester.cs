@@ -1,10 +1,8 @@
-using Swim.Core.Planning.Queue;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.WorkStealing;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The last resort of work stealing: for each task that finds no free slot anywhere, it asks one executor to stop a preemptible attempt

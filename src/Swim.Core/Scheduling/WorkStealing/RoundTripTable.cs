@@ -1,7 +1,7 @@
 using System.Numerics;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Planning.WorkStealing;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The measured round-trip times from this node to the other members. Work stealing uses them to ask nearer nodes first, and to decide how

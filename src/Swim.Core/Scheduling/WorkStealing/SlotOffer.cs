@@ -1,7 +1,4 @@
-using Swim.Core.Planning.Queue;
-using Swim.Core.Pools;
-
-namespace Swim.Core.Planning.WorkStealing;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// A source of slots for work stealing, as one planner sees it: a node's own slots, or one group of its workers. It has the planner's

@@ -1,10 +1,8 @@
-using Swim.Core.Ownership;
-using Swim.Core.Planning.Queue;
-using Swim.Core.Pools;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.WorkStealing;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// All the nodes and worker groups that could take a planner's tasks, each as a <c>SlotOffer</c>. For each kind of task, it ranks the
@@ -17,7 +15,7 @@ internal sealed class SlotOfferTable
     private readonly Dictionary<NodeId, SlotOffer> _nodeOffers = [];
     private readonly SortedList<NodeId, SortedList<long, SlotOffer>> _workerOffers = [];
     private readonly Dictionary<SlotPreference, LocalityRanking> _rankings = [];
-    private Placement _placement = null!;
+    private PlacementView _placement = null!;
 
     // The number of tasks that the planner had placed at the last `learned` placement. It is unrelated to `_placement`, the member view.
     private long _placementCount;
@@ -53,7 +51,7 @@ internal sealed class SlotOfferTable
     /// <summary>
     /// Applies a change of the members. An offer is kept until its node's epoch ends, because new counters wouldn't match the executor's.
     /// </summary>
-    public void OnPlacementChanged(Placement placement)
+    public void OnPlacementChanged(PlacementView placement)
     {
         (_placement, Directory) = (placement, Directory.WithoutDepartedMembers(placement));
         foreach (var node in _workerOffers.Keys.ToList()) RefreshWorkerOffers(node);

@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Planning.WorkStealing;
+namespace Swim.Core.Scheduling;
 
 /// <summary>Identifies the slots to which a credit (a promised free slot) belongs.</summary>
 /// <param name="Executor">The node that granted the credit.</param>

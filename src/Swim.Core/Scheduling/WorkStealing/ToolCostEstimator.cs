@@ -1,6 +1,4 @@
-using Swim.Core.Planning.Health;
-
-namespace Swim.Core.Planning.WorkStealing;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Estimates what each tool costs on one node or worker group, for the placement strategy <c>learned</c>. The cost is the average duration

@@ -1,4 +1,4 @@
-namespace Swim.Core.Planning.WorkStealing;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Tracks the average duration of each tool that runs on workers, to find those that are so short that sending them to another node costs

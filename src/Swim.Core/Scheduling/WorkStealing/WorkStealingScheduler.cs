@@ -1,9 +1,8 @@
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.WorkStealing;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The planner's side of locality-aware work stealing. Idle nodes offer credits (promises of free slots) to planners that have a backlog,

@@ -1,12 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Collection;
-using Swim.Core.Replication.Packs;
 
-namespace Swim.Core.Sealing;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Brings expired workflows and tombstones from history files to the garbage collector, which examines only what is in memory. It searches
@@ -105,5 +101,5 @@ internal sealed class ArchiveExpirer(
     /// <summary>
     /// The buckets for which this node is the planner, and those of which it is a home owner, cached for one <c>Placement</c>.
     /// </summary>
-    private sealed record LocalBuckets(Placement Placement, BucketSet Planned, BucketSet Owned);
+    private sealed record LocalBuckets(PlacementView Placement, BucketSet Planned, BucketSet Owned);
 }

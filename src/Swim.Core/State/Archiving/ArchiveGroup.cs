@@ -1,7 +1,4 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-
-namespace Swim.Core.Sealing;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The workflows and tombstones that go into one archive entry: a tree of workflows, plus everything that shares a placement hash (the

@@ -1,10 +1,7 @@
 using System.Collections;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
-using Swim.Core.Sealing.Rows;
 
-namespace Swim.Core.Sealing;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Rebuilds the archive index of buckets that have lost it with a damaged checkpoint, by reading the history files. It runs after the log

@@ -1,16 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Collection;
-using Swim.Core.Replication.Push;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Schedules;
+using Swim.Core.Scheduling;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Sealing;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Decides which workflows and tombstones can move from memory to a history file. A workflow can be archived once it has finished, isn't in

@@ -1,8 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Replication.Packs;
+using Swim.Core.Replication;
 
-namespace Swim.Core.Sealing;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Checks damaged history files in the background, to distinguish permanent corruption from a failure that may be transient. A file that

@@ -1,9 +1,8 @@
-using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Sealing.Rows;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Sealing;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Applies the garbage collector's time limits to the summary rows of a history file, to find workflows and tombstones that may have

@@ -1,10 +1,9 @@
 using System.Collections;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Sealing.Rows;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Sealing;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Reads all archive entries of a bucket, and determines when the retention of the unreadable entries ends. That time comes from their

@@ -1,9 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
-using Swim.Core.Sealing.Rows;
 
-namespace Swim.Core.Sealing;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Accumulates the archive entries (finished workflow trees) and summary rows of a history file that is about to be written. The core fills

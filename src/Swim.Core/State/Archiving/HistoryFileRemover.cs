@@ -1,9 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Packs;
 
-namespace Swim.Core.Sealing;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Deletes the history files that no checkpoint refers to any more. Archiving and unarchiving aren't logged, so this class also requests

@@ -1,10 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Packs;
 
-namespace Swim.Core.Sealing;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Repairs damaged history files by dropping the archive entries (archived workflow trees) that can't be read, so that repair copies them

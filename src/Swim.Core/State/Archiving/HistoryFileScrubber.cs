@@ -1,9 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Packs;
 
-namespace Swim.Core.Sealing;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Verifies the checksums of the history files one after another, so that damage is found while the other owners still have good copies.

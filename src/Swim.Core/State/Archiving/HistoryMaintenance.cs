@@ -1,8 +1,6 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
 using Swim.Core.Replication;
 
-namespace Swim.Core.Sealing;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Creates and drives the background components that maintain a node's history files, to which finished workflows are archived. They write,
@@ -68,8 +66,7 @@ internal sealed class HistoryMaintenance
 /// <param name="Files">The number of files.</param>
 /// <param name="Bytes">The total size of the files.</param>
 /// <param name="Workflows">The number of finished workflows in the files.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HistoryLook(int Files, long Bytes, long Workflows)
+internal sealed record HistoryLook(int Files, long Bytes, long Workflows)
 {
     /// <summary>The number of archive entries (workflow trees) that have been loaded into memory since startup.</summary>
     public long PacksRead { get; init; }

@@ -1,13 +1,9 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Storage;
 
-namespace Swim.Core.Sealing;
+namespace Swim.Core.State;
 
 /// <summary>Writes checkpoints for the tools that modify the data directory of a stopped node.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class OfflineCheckpoint
+internal static class OfflineCheckpoint
 {
     /// <summary>Synchronously writes a checkpoint with all changes in the store.</summary>
     public static void Write(CellStore store, CellLog log)

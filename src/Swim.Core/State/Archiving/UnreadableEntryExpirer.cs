@@ -1,9 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Collection;
 
-namespace Swim.Core.Sealing;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Drops the archive entries (archived workflow trees) that their only owner can't read, at the time when their tombstones would have been

@@ -1,11 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Sealing;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Implements <c>swim log drop-unreadable</c>, which removes unreadable archive entries (archived workflow trees) from the index of a

@@ -1,14 +1,9 @@
 using System.Buffers;
 using MessagePack;
 using Swim.Core.Api;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
-using Swim.Core.Sealing.Rows;
-using Swim.Core.Storage;
 
-namespace Swim.Core.Sealing;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A background job that compresses and writes a history file, which holds archived workflows. If the job succeeds, the file is durable. If

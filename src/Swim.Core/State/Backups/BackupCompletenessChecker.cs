@@ -1,11 +1,9 @@
 using Swim.Core.Api;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Verifies, before a bucket (a partition of the stored state) is backed up, that this node has every acknowledged write of that bucket. It

@@ -1,8 +1,6 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The constants of the backup file format, which <c>BackupWriter</c> and <c>BackupReader</c> share. See docs/internals/backups.md.
@@ -32,8 +30,7 @@ internal enum BackupBlock : byte
 /// When the backup began, in milliseconds since 1970. The backup contains everything that was acknowledged before then.
 /// </param>
 /// <param name="Members">The cluster's members, each with its epoch (its startup counter).</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BackupHead(string Cluster, long BegunMs, IReadOnlyList<(NodeId Id, ulong Epoch)> Members);
+internal sealed record BackupHead(string Cluster, long BegunMs, IReadOnlyList<(NodeId Id, ulong Epoch)> Members);
 
 /// <summary>
 /// One page of a bucket's cells in a backup file. <paramref name="IsArchived"/> is true if they came from history files, which implies that
@@ -42,8 +39,7 @@ public sealed record BackupHead(string Cluster, long BegunMs, IReadOnlyList<(Nod
 internal sealed record BackupCells(DeltaFrame Frame, bool IsArchived);
 
 /// <summary>Thrown when a backup can't be restored. The message is a complete sentence that explains why.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BackupException(string message) : Exception(message)
+internal sealed class BackupException(string message) : Exception(message)
 {
     internal bool NeedsMoreMemory { get; init; }
 }

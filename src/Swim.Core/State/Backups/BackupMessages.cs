@@ -1,10 +1,8 @@
 using MessagePack;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>Identifies one page of a snapshot that an owner has taken of a bucket for a backup.</summary>
 /// <param name="Owner">The node that keeps the snapshot.</param>

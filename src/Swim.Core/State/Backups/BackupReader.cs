@@ -1,13 +1,11 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
 using MessagePack;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
+using Swim.Core.Replication;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Reads and verifies a backup file, one block at a time. Every problem with the file's content is reported as a

@@ -1,12 +1,9 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Schedules;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The state machine of one online backup. It decides which commands to send to the state core, and turns the replies into the bytes of the
@@ -17,8 +14,7 @@ namespace Swim.Core.Backups;
 /// another is missing the job that the handler submitted. The second pass therefore adds everything that was submitted since the backup
 /// began.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BackupRun
+internal sealed class BackupRun
 {
     /// <summary>The number of buckets that are read at the same time.</summary>
     internal const int ConcurrentBuckets = 16;

@@ -1,12 +1,9 @@
 using Swim.Core.Api;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Packs;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Serves the buckets (partitions of the stored state) that this node owns to a node that is making a backup. For each bucket, it verifies

@@ -1,8 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Replication.Packs;
+using Swim.Core.Replication;
 
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A point-in-time snapshot of a bucket for a backup. It is returned in pages: first the cells that were in memory, and then the archive

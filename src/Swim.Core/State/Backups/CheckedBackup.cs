@@ -1,6 +1,4 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>Describes a backup file that has been read to its end and found intact.</summary>
 /// <param name="Head">The file's header.</param>
@@ -8,8 +6,7 @@ namespace Swim.Core.Backups;
 /// The latest time in the file. That is when the backup finished, or the timestamp of a node whose clock was ahead.
 /// </param>
 /// <param name="Bytes">The file's size.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CheckedBackup(BackupHead Head, long LatestMs, long Bytes)
+internal sealed record CheckedBackup(BackupHead Head, long LatestMs, long Bytes)
 {
     /// <summary>When the backup finished, by the clock of the node that made it.</summary>
     internal long EndedMs { get; init; } = LatestMs;

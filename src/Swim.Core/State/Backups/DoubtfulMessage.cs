@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>What can go wrong with a message that was sent while a backup was being taken.</summary>
 internal enum MessageRisk

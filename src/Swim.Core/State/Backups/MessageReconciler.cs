@@ -1,11 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
-using Swim.Core.Clocks;
-using Swim.Core.Planning.Methods.Messages;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
+using Swim.Core.Scheduling;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Finds the signals that a backup has although it has their sender from an earlier moment. The restored sender sends such a signal again,

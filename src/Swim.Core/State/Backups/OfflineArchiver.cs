@@ -1,11 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Planning;
-using Swim.Core.Runs;
-using Swim.Core.Sealing;
-using Swim.Core.Storage;
+using Swim.Core.Scheduling;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Archives finished workflows to history files synchronously, for the offline restore and restamping tools. It follows the same rules as a

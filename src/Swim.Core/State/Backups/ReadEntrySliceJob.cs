@@ -1,7 +1,4 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A background job that reads part of an archive entry (an archived workflow tree) that is too large for memory, for a backup. It returns

@@ -1,12 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Sealing;
-using Swim.Core.Storage;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>The result of restamping a data directory.</summary>
 /// <param name="Cells">The number of cells that received a new timestamp.</param>
@@ -59,7 +54,6 @@ internal sealed class Restamper(IDisk disk, NodeId owner, long memoryBytes)
         _store.Clock.SetBack(rewriter.Latest);
         _store.MarkDirty(_store.Buckets.Select(static bucket => bucket.Number));
 
-        // `Unsealing` has the code that the offline tools share for writing a checkpoint.
         OfflineCheckpoint.Write(_store, log);
         return new Restamped(_restampedCells, aheadMs);
     }

@@ -1,22 +1,13 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Schedules;
-using Swim.Core.Sealing;
-using Swim.Core.Storage;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>The result of a restore.</summary>
 /// <param name="Workflows">The number of restored workflows, including children.</param>
 /// <param name="Open">The number of top-level workflows that haven't finished.</param>
 /// <param name="Schedules">The number of schedules that aren't deleted.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Restored(long Workflows, long Open, long Schedules)
+internal sealed record Restored(long Workflows, long Open, long Schedules)
 {
     /// <summary>The signals and requests between workflows that the restored cluster may lose or handle twice.</summary>
     internal IReadOnlyList<DoubtfulMessage> DoubtfulMessages { get; init; } = [];
@@ -30,8 +21,7 @@ public sealed record Restored(long Workflows, long Open, long Schedules)
 /// <param name="disk">The empty data directory.</param>
 /// <param name="self">The node that will start from the directory.</param>
 /// <param name="memoryBytes">The memory that the node may use.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
+internal sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
 {
     // The first log file can be small, because the node sizes the next file by its own options.
     private const int SegmentBytes = 64 << 10;

@@ -1,16 +1,12 @@
-using System.ComponentModel;
 using System.Text;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Storage;
 
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Manages the two marker files of a restore. <c>restoring</c> prevents a node from starting on an unfinished restore. <c>restored</c>
 /// holds the new cluster's name, so that the node can't start under the old cluster's name.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RestoreMarks
+internal static class RestoreMarks
 {
     private const string UnfinishedFileName = "restoring";
     private const string FinishedFileName = "restored";

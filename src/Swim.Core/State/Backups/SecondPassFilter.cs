@@ -1,8 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Schedules;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Selects the cells that the second pass of a backup adds: the submissions, saved schedules and signals that were written since the backup

@@ -1,11 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Backups;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Rewrites stored values (cells) for <c>Restamper</c>, which repairs a node whose clock was wrong. Timestamps that lie in the future move

@@ -1,7 +1,6 @@
-using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <content>
 /// The part of <c>Bucket</c> that moves finished workflows between memory and history files. The unit is the archive entry: a tree of
@@ -20,7 +19,7 @@ namespace Swim.Core.Cells;
 /// <item>The workflows and tombstones with the same placement hash are either all in memory or all on disk.</item>
 /// </list>
 /// </content>
-public sealed partial class Bucket
+internal sealed partial class Bucket
 {
     // The loaded entries, under each of their placement hashes. Both collections are null while no entry is loaded.
     private Dictionary<ulong, LoadedEntry>? _loadedByPlace;

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A node's replica of one bucket, which is the unit of ownership and replication. It stores the cells (replicated values) of the bucket's
@@ -13,8 +10,7 @@ namespace Swim.Core.Cells;
 /// Of two cells with the same key, the greater one stays. A tombstone replaces all cells of its workflow, and counts in neither the digest
 /// nor the cell count. A bucket only changes memory: <c>CellStore</c> writes the changes to the log.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class Bucket
+internal sealed partial class Bucket
 {
     private const int PlaceCapacityMin = 8;
 

@@ -1,19 +1,15 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 using MessagePack;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The smallest unit of replicated state, such as a workflow's definition or one task's status. A cell is immutable. It has a
 /// <see cref="CellKey"/>, a payload, and the timestamp, node and dot (unique write ID) of its last write. When two cells have the same key,
 /// the greater one according to <see cref="CompareTo"/> wins the merge, so the cells of a key form a join-semilattice.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Cell
+internal sealed class Cell
 {
     private const ulong WideSeed = 0x9E3779B97F4A7C15;
     private readonly byte[] _payload;

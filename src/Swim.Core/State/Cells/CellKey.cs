@@ -1,8 +1,6 @@
-using System.ComponentModel;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Identifies what a cell (a replicated value of a workflow) holds. The two highest bits select the merge rule, so a node can merge, store
@@ -22,8 +20,7 @@ namespace Swim.Core.Cells;
 /// of that journal were committed.</item>
 /// </list>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum CellKind : byte
+internal enum CellKind : byte
 {
     /// <summary>
     /// A register with the workflow's canonical definition, input, namespace and key. The earliest write wins. Each workflow has one.
@@ -152,7 +149,7 @@ public enum CellKind : byte
     /// A max register with the last journal entry of a workflow method's run that a planner has found committed (confirmed by a quorum).
     /// The subkey is (term, writer).
     /// </summary>
-    FirmEntry = 0x22,
+    CommitMarker = 0x22,
 
     /// <summary>
     /// A register in the system bucket with the pause of a pool or handler. The subkey is (hash of namespace, hash of name).
@@ -326,8 +323,7 @@ public enum CellKind : byte
 }
 
 /// <summary>Specifies how two values of the same cell are merged.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum CellMerge : byte
+internal enum CellMerge : byte
 {
     /// <summary>The value with the later timestamp wins, unless its kind defines another order (see <c>LwwRegister</c>).</summary>
     Register = 0,
@@ -343,8 +339,7 @@ public enum CellMerge : byte
 /// Distinguishes the cells of one kind within a workflow. Each <see cref="CellKind"/> defines the meaning of the three numbers, and unused
 /// numbers are zero.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Subkey(ulong A, ulong B = 0, ulong C = 0) : IComparable<Subkey>
+internal readonly record struct Subkey(ulong A, ulong B = 0, ulong C = 0) : IComparable<Subkey>
 {
     /// <summary>Orders by A, B, C.</summary>
     public int CompareTo(Subkey other)
@@ -368,8 +363,7 @@ public readonly record struct Subkey(ulong A, ulong B = 0, ulong C = 0) : ICompa
 }
 
 /// <summary>Identifies a cell by its workflow, kind and subkey. The workflow's ID also determines the cell's bucket.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct CellKey(WorkflowId Workflow, CellKind Kind, Subkey Subkey) : IComparable<CellKey>
+internal readonly record struct CellKey(WorkflowId Workflow, CellKind Kind, Subkey Subkey) : IComparable<CellKey>
 {
     /// <summary>The rule by which two values under this key are merged.</summary>
     public CellMerge Merge => (CellMerge)((byte)Kind >> 6);

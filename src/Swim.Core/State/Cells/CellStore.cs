@@ -1,16 +1,11 @@
 using System.Buffers;
 using System.Globalization;
 using MessagePack;
-using Swim.Core.Cells.Journals;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Holds all replicated state of one node, as buckets of cells, and keeps the write-ahead log in step with that state. Every local write,

@@ -1,4 +1,4 @@
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Observes the cells of one workflow. State that is derived from the cells, such as task states, implements this interface to stay current

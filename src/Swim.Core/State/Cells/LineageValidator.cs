@@ -1,8 +1,7 @@
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Checks that a child workflow's lineage (its links to its parent and root) is plausible. An invalid lineage is still merged, so that

@@ -1,7 +1,6 @@
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Remembers the submission time of each workflow that was recently quarantined, which means that its cells were moved out of the bucket's

@@ -1,8 +1,7 @@
-using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The caches, memory accounting, work budget and history catalog that all buckets of a node share. <c>CellStore</c> has one instance, and

@@ -1,14 +1,14 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <content>
 /// The part of <c>WorkflowCells</c> that exposes the submission's options (<see cref="SubmissionOptions"/>): its job key, its failure
 /// handler, its headers, and whether it is a continuation (a job that waits for another workflow, its parent). Frequently needed flags are
 /// cached when the definition cell arrives. See docs/internals/jobs.md.
 /// </content>
-public sealed partial class WorkflowCells
+internal sealed partial class WorkflowCells
 {
     /// <summary>
     /// The placement hash of the workflow's job key. It equals the first half of the workflow's own ID, unless the key is reusable or the

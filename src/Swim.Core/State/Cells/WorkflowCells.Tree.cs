@@ -1,13 +1,13 @@
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <content>
 /// The part of <c>WorkflowCells</c> that tracks the workflow's position in a tree of parent and child workflows, its phase, and its
 /// signals. These values are cached as the cells arrive.
 /// </content>
-public sealed partial class WorkflowCells
+internal sealed partial class WorkflowCells
 {
     // Most workflows need none of this state, so it costs them only one null reference.
     private ExtraState? _extras;
@@ -84,7 +84,7 @@ public sealed partial class WorkflowCells
             case CellKind.Lineage when CanSetLineage: SetLineage(CellPayloads.Read(cell, Lineage.Read)); break;
             case CellKind.Event when isNew: (_extras ??= new()).EventCount++; break;
             case CellKind.PhaseEntered: EnterPhase(ReadPhaseEntry(cell)); break;
-            case CellKind.FirmEntry: (_extras ??= new()).HasCommittedEntry = true; break;
+            case CellKind.CommitMarker: (_extras ??= new()).HasCommittedEntry = true; break;
             case CellKind.SagaVerdict: (_extras ??= new()).HasSagaVerdicts = true; break;
             case CellKind.Reopened: (_extras ??= new()).HasRetries = true; break;
             case CellKind.Paused:

@@ -1,19 +1,14 @@
-using System.ComponentModel;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Stores the cells (replicated values) of one workflow, sorted by kind and subkey, and provides typed access to its submission, task
 /// statuses and results. The definition is parsed on first use and then cached. <c>Bucket</c> owns the instances and applies all changes,
 /// and the rest of the core reads workflows through this class.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class WorkflowCells
+internal sealed partial class WorkflowCells
 {
     private const int UnknownLevel = -1;
 

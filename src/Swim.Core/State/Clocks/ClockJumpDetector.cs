@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Clocks;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Detects when the wall-clock time jumps relative to the monotonic time, which happens when the machine has slept or the node has followed

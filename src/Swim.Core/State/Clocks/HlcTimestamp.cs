@@ -1,14 +1,12 @@
-using System.ComponentModel;
 using System.Globalization;
 
-namespace Swim.Core.Clocks;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A timestamp of the hybrid logical clock (Kulkarni et al. 2014, section 3). It packs 48 bits of milliseconds since 1970 and a 16-bit
 /// counter into one number, so timestamps compare as plain integers.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct HlcTimestamp(ulong Value) : IComparable<HlcTimestamp>
+internal readonly record struct HlcTimestamp(ulong Value) : IComparable<HlcTimestamp>
 {
     /// <summary>A timestamp that is earlier than every timestamp that a clock issues.</summary>
     public static readonly HlcTimestamp Zero;

@@ -1,13 +1,11 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Clocks;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Specifies how a node treats a message from another node, depending on how far the message's timestamp is ahead of the local wall clock.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum SkewVerdict : byte
+internal enum SkewVerdict : byte
 {
     /// <summary>The timestamp is within the allowed clock skew, so the clock advances to it.</summary>
     Accept,
@@ -45,8 +43,7 @@ public enum SkewVerdict : byte
 /// <item>Bounded drift: a faulty remote clock can move this clock at most <c>AcceptAheadMs</c> ahead of the wall clock.</item>
 /// </list>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HybridLogicalClock(HlcTimestamp last = default)
+internal sealed class HybridLogicalClock(HlcTimestamp last = default)
 {
     /// <summary>How far a remote timestamp can be ahead of the wall clock and still be accepted: 500 ms.</summary>
     public const long AcceptAheadMs = 500;
@@ -90,7 +87,7 @@ public sealed class HybridLogicalClock(HlcTimestamp last = default)
     /// </summary>
     public SkewVerdict Witness(Now now, HlcTimestamp remote)
     {
-        var verdict = Judge(now, remote);
+        var verdict = Classify(now, remote);
         if (verdict == SkewVerdict.Accept && remote > Last) Last = remote;
         if (Assertions.Enabled)
         {
@@ -103,7 +100,7 @@ public sealed class HybridLogicalClock(HlcTimestamp last = default)
     }
 
     /// <summary>Returns the result that <see cref="Witness"/> would return, without moving the clock.</summary>
-    public static SkewVerdict Judge(Now now, HlcTimestamp remote) => (remote.PhysicalMs - now.WallMs) switch
+    public static SkewVerdict Classify(Now now, HlcTimestamp remote) => (remote.PhysicalMs - now.WallMs) switch
     {
         <= AcceptAheadMs => SkewVerdict.Accept,
         <= HoldAheadMs => SkewVerdict.Hold,
@@ -115,7 +112,7 @@ public sealed class HybridLogicalClock(HlcTimestamp last = default)
     /// clock has left the timestamps in the future.
     /// </summary>
     internal static long WallTimeOf(Now now, HlcTimestamp timestamp) =>
-        Judge(now, timestamp) == SkewVerdict.Accept ? timestamp.PhysicalMs : now.WallMs;
+        Classify(now, timestamp) == SkewVerdict.Accept ? timestamp.PhysicalMs : now.WallMs;
 
     /// <summary>
     /// Moves the clock back. Only offline restamping may call this method, after it has replaced every timestamp later than

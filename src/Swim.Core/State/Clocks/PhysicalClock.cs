@@ -1,7 +1,6 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Clocks;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Supplies the physical part of the hybrid logical clock, in milliseconds since 1970. The time starts at the wall clock's value and then
@@ -13,8 +12,7 @@ namespace Swim.Core.Clocks;
 /// </remarks>
 /// <param name="wallMs">The wall-clock time at startup.</param>
 /// <param name="bootMs">The time since boot at startup.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PhysicalClock(long wallMs, long bootMs)
+internal sealed class PhysicalClock(long wallMs, long bootMs)
 {
     /// <summary>
     /// The difference above which the wall clock counts as having stepped: 500 ms. A smaller difference is a gradual adjustment (slewing),

@@ -1,4 +1,4 @@
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Describes how merging a cell would change its workflow. A CRDT's <c>Merge</c> method only computes this value, and <c>Bucket</c> applies

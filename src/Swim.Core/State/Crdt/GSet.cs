@@ -1,4 +1,4 @@
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A grow-only set CRDT (Shapiro et al. 2011, section 3.3.1), as a view of a workflow's cells of one kind. Each cell's subkey is an

@@ -1,8 +1,7 @@
-using Swim.Core.Cells.Journals;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A last-writer-wins register CRDT (Shapiro et al. 2011, section 3.2.1), as a view of the cell under one key of a workflow. It stores
@@ -51,7 +50,7 @@ internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subke
     {
         // A status ranks by its state first. If only time counted, a late RUNNING status would overwrite a result.
         var order = left.Key.Kind == CellKind.Status ? left.Status.CompareTo(right.Status) : CallIdOf(left).CompareTo(CallIdOf(right));
-        if (left.Key.Kind == CellKind.FirmEntry) order = CommittedEntry.Of(left).Rank.CompareTo(CommittedEntry.Of(right).Rank);
+        if (left.Key.Kind == CellKind.CommitMarker) order = CommittedEntry.Of(left).Rank.CompareTo(CommittedEntry.Of(right).Rank);
         if (left.Key.Kind == CellKind.Successor) order = SuccessorLink.Of(left).Number.CompareTo(SuccessorLink.Of(right).Number);
         if (order == 0 && left.Key.Kind != CellKind.Status) order = CompareTimestamps(left, right);
         if (order == 0) order = left.Dot.CompareTo(right.Dot);

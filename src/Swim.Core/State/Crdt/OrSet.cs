@@ -1,7 +1,6 @@
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// An observed-remove set CRDT (Shapiro et al. 2011, section 3.3.5), as a view of the results of one task. A task has several results if it

@@ -1,6 +1,4 @@
-using Swim.Core.Crdt;
-
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Decides between several executions of the same task, which can exist after a partition. It applies the order of <see cref="TaskStatus"/>

@@ -1,14 +1,12 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Replaces small files atomically, by writing a temporary file and renaming it. After a crash, a reader sees either the old content or the
 /// new content, never a mixture. A node uses it for files such as its identity, its epoch and its list of members.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class AtomicFile
+internal static class AtomicFile
 {
     /// <summary>The maximum size of a file: 4 MiB, which is enough for the largest possible member list.</summary>
     public const int BytesMax = 4 << 20;

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The header that precedes each block (the state of one bucket) in a checkpoint's shard file. Its little-endian fields, with their sizes

@@ -1,8 +1,7 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The node's write-ahead log. It stores records in the order in which they are appended, and they are durable up to
@@ -15,8 +14,7 @@ namespace Swim.Core.Storage;
 /// <see cref="RecordHeader"/>, and then zeros. A checkpoint replaces the segments before it, so disk usage is bounded by the size of the
 /// state instead of its history.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CellLog : IDisposable
+internal sealed class CellLog : IDisposable
 {
     /// <summary>The maximum size of a record: 24 MiB, which is enough for the largest submission.</summary>
     public const int RecordBytesMax = 24 << 20;

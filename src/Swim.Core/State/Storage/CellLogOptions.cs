@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>Configures the files of a <see cref="CellLog"/>, which is a node's write-ahead log.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CellLogOptions
+internal sealed record CellLogOptions
 {
     /// <summary>The largest <see cref="SegmentBytes"/>: 1 GiB.</summary>
     public const int SegmentBytesMax = 1 << 30;

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The file that lists the shard files of the newest checkpoint. It is replaced atomically, so a checkpoint exists either completely or not
@@ -78,7 +78,7 @@ internal sealed record CheckpointManifest(
         if (version is not (Version or VersionWithHistory)) throw new LogFormatException(FileName, version, VersionWithHistory);
         var (count, metaLength) =
             (BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(40)), BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(44)));
-        if (count is < 0 or > Swim.Core.Storage.Shards.Count || metaLength < 0
+        if (count is < 0 or > Swim.Core.State.Shards.Count || metaLength < 0
             || bytes.Length != HeaderBytes + (count * EntryBytes) + (long)metaLength)
             throw new CorruptLogException(FileName, 40, "the checkpoint has a wrong length");
         var shards = new SortedDictionary<int, ShardEntry>();

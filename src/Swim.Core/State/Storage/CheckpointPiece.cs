@@ -1,6 +1,4 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A part of a checkpoint that is small enough that neither the state core, which creates it, nor the disk thread, which writes it, stalls.
@@ -13,8 +11,7 @@ namespace Swim.Core.Storage;
 /// </param>
 /// <param name="Shard">The shard to which the blocks belong. It has no meaning if there are no blocks and no shard ends.</param>
 /// <param name="Blocks">The state of whole buckets, in ascending order.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CheckpointPiece(long Base, long Through, int Shard, IReadOnlyList<CheckpointBlock> Blocks)
+internal sealed record CheckpointPiece(long Base, long Through, int Shard, IReadOnlyList<CheckpointBlock> Blocks)
 {
     /// <summary>True for the first piece of a round. Anything that an earlier round left unfinished is discarded.</summary>
     public bool BeginsRound { get; init; }
@@ -38,16 +35,14 @@ public sealed record CheckpointPiece(long Base, long Through, int Shard, IReadOn
 /// <summary>The state of one bucket at one log position, or a part of that state that further blocks complete.</summary>
 /// <param name="Bucket">The bucket's number.</param>
 /// <param name="Bytes">The state, in a format that is opaque to the log.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct CheckpointBlock(int Bucket, ReadOnlyMemory<byte> Bytes)
+internal readonly record struct CheckpointBlock(int Bucket, ReadOnlyMemory<byte> Bytes)
 {
     /// <summary>The minimum size of a block that isn't the last block of its bucket.</summary>
     public const int PartBytesMin = 1 << 20;
 }
 
 /// <summary>The result of writing a checkpoint piece.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum CheckpointStep
+internal enum CheckpointStep
 {
     /// <summary>The piece was written, and the next piece can follow.</summary>
     Written,

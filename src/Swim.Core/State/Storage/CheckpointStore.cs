@@ -1,7 +1,7 @@
 using System.Buffers;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Manages a log's checkpoint files: the newest complete checkpoint, and the one that is being written. A checkpoint consists of shard

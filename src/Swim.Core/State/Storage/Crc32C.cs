@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Numerics;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Computes CRC-32C checksums (Castagnoli; RFC 3720, section 12.1) for the files on disk. It processes 8 bytes at a time, with a hardware

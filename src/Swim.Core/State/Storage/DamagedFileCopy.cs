@@ -1,4 +1,4 @@
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Preserves damaged files under names that the log doesn't use. They may be the only copy of data that an operator can still recover

@@ -1,6 +1,4 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A flat directory of files, which is the core's only access to durable storage. A node implements it with a real directory, and the
@@ -16,8 +14,7 @@ namespace Swim.Core.Storage;
 /// <item>A file must be closed before it is renamed, replaced or deleted, because Windows requires that.</item>
 /// </list>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IDisk
+internal interface IDisk
 {
     /// <summary>Returns the names of all files, in ordinal order.</summary>
     IReadOnlyList<string> List();
@@ -42,8 +39,7 @@ public interface IDisk
 }
 
 /// <summary>One open file of an <see cref="IDisk"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IDiskFile : IDisposable
+internal interface IDiskFile : IDisposable
 {
     /// <summary>The file's name at the time when it was opened.</summary>
     string Name { get; }

@@ -1,6 +1,4 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>Describes a range of the write-ahead log that was durable, but can't be read.</summary>
 /// <param name="File">The damaged file. If a file is missing, this is the file that should follow its records.</param>
@@ -9,8 +7,7 @@ namespace Swim.Core.Storage;
 /// <param name="First">The position of the first lost record.</param>
 /// <param name="Last">The position of the last lost record. It is less than <paramref name="First"/> if no record was lost.</param>
 /// <param name="Buckets">The buckets that the lost records may have changed, or null if they may have changed any bucket.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogDamage(string File, long Offset, long Bytes, long First, long Last, IReadOnlyList<int>? Buckets)
+internal sealed record LogDamage(string File, long Offset, long Bytes, long First, long Last, IReadOnlyList<int>? Buckets)
 {
     /// <summary>The number of lost records.</summary>
     public long Records => Last - First + 1;

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The content of the file <c>log-end</c>, which records how far the write-ahead log is known to reach. Without it, a log whose newest file

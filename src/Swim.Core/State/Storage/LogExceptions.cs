@@ -1,14 +1,12 @@
-using System.ComponentModel;
 using System.Globalization;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Thrown when the log contains bytes that no crash can explain, because data that was durable has changed or is missing. Recovery hasn't
 /// deleted or modified anything.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CorruptLogException(string file, long offset, string what)
+internal sealed class CorruptLogException(string file, long offset, string what)
     : Exception(
         string.Create(CultureInfo.InvariantCulture, $"The cell log is corrupt: {what}, in {file} at offset {offset}. Nothing was changed."))
 {
@@ -26,8 +24,7 @@ public sealed class CorruptLogException(string file, long offset, string what)
 }
 
 /// <summary>Thrown when a log file was written by another version of Swim, in a format that this version doesn't support.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LogFormatException(string file, uint found, uint supported)
+internal sealed class LogFormatException(string file, uint found, uint supported)
     : Exception(string.Create(CultureInfo.InvariantCulture,
         $"{file} has format version {found}, and this release of Swim supports version {supported}. "
         + $"{(found > supported ? "A newer release has written it, so upgrade Swim" : "Use the release that wrote it")}."))

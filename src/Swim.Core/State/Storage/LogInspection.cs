@@ -1,8 +1,7 @@
-using System.ComponentModel;
 using System.Globalization;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The result of inspecting the log and checkpoint in a node's data directory. An inspection changes nothing, and continues after the first
@@ -11,8 +10,7 @@ namespace Swim.Core.Storage;
 /// <param name="Checkpoint">The newest checkpoint, or null if there is none or it can't be read.</param>
 /// <param name="Segments">The log files, in order.</param>
 /// <param name="Faults">All problems found. The list is empty if a node would recover everything that was durable.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogInspection(CheckpointSnapshot? Checkpoint, IReadOnlyList<SegmentLook> Segments, IReadOnlyList<LogFault> Faults)
+internal sealed record LogInspection(CheckpointSnapshot? Checkpoint, IReadOnlyList<SegmentLook> Segments, IReadOnlyList<LogFault> Faults)
 {
     /// <summary>The node to which the log belongs, or null if no file identifies it.</summary>
     public NodeId? Owner { get; init; }
@@ -31,8 +29,7 @@ public sealed record LogInspection(CheckpointSnapshot? Checkpoint, IReadOnlyList
 /// <param name="Position">The position up to which log records needn't be replayed.</param>
 /// <param name="Through">The position up to which the log was durable when the checkpoint was committed.</param>
 /// <param name="Parts">The checkpoint's files, sorted by shard.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CheckpointSnapshot(long Position, long Through, IReadOnlyList<PartLook> Parts)
+internal sealed record CheckpointSnapshot(long Position, long Through, IReadOnlyList<PartLook> Parts)
 {
     /// <summary>True if the checkpoint may need history files, in which case release 0.3 can't read it.</summary>
     public bool NamesHistory { get; init; }
@@ -47,8 +44,7 @@ public sealed record CheckpointSnapshot(long Position, long Through, IReadOnlyLi
 /// <param name="Damaged">
 /// The buckets that can't be read. If the file's structure is damaged, this can include buckets that it never contained.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PartLook(string File, int Shard, long Position, long Bytes, int Buckets, IReadOnlyCollection<int> Damaged);
+internal sealed record PartLook(string File, int Shard, long Position, long Bytes, int Buckets, IReadOnlyCollection<int> Damaged);
 
 /// <summary>Describes one file of the log.</summary>
 /// <param name="File">The file's name.</param>
@@ -59,8 +55,7 @@ public sealed record PartLook(string File, int Shard, long Position, long Bytes,
 /// <param name="TornBytes">
 /// The bytes at the end of the last file that a crash left of records that were never durable. Startup removes them.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SegmentLook(string File, long First, long Records, long Used, long Bytes, long TornBytes);
+internal sealed record SegmentLook(string File, long First, long Records, long Used, long Bytes, long TornBytes);
 
 /// <summary>Describes a problem in a data directory.</summary>
 /// <param name="File">The affected file.</param>
@@ -69,8 +64,7 @@ public sealed record SegmentLook(string File, long First, long Records, long Use
 /// True if no node can start with this problem. If false, a node with peers starts and copies the affected buckets from them, and a node
 /// without peers starts only if it is told to accept the damage.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogFault(string File, string Message, bool RefusesStart);
+internal sealed record LogFault(string File, string Message, bool RefusesStart);
 
 /// <summary>Reads all log and checkpoint files of a directory to produce a <c>LogInspection</c>. An instance is used once.</summary>
 internal sealed class LogInspector(IDisk disk, LogReceiver receiver)

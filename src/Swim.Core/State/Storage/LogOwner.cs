@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>Determines which node a data directory's log belongs to, without changing the directory.</summary>
 internal static class LogOwner

@@ -1,7 +1,6 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The callbacks that receive a log's content when the log is opened: first the newest checkpoint, and then the records. The bytes are
@@ -9,8 +8,7 @@ namespace Swim.Core.Storage;
 /// reported when it is found, so everything received before it was intact.
 /// </summary>
 /// <param name="OnRecord">Receives a record's position and content.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogReceiver(Action<long, ReadOnlyMemory<byte>> OnRecord)
+internal sealed record LogReceiver(Action<long, ReadOnlyMemory<byte>> OnRecord)
 {
     /// <summary>Receives the checkpoint's node-wide state.</summary>
     public required Action<ReadOnlyMemory<byte>> OnMeta { get; init; }

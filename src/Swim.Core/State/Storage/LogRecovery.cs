@@ -1,4 +1,4 @@
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Recovers a write-ahead log when it is opened. It passes the newest checkpoint and then every later record to the receiver in order,

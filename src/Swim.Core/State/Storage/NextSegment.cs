@@ -1,4 +1,4 @@
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The next file of the write-ahead log while it is being preallocated. It is filled with zeros a piece at a time, so that no flush has to

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Presents the files whose names have a common prefix as a separate directory, in which the names don't have that prefix. It is used to
 /// open a quarantined log.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PrefixedDisk(IDisk disk, string prefix) : IDisk
+internal sealed class PrefixedDisk(IDisk disk, string prefix) : IDisk
 {
     /// <inheritdoc/>
     public IReadOnlyList<string> List() =>

@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Globalization;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Quarantines the log of a node that has been removed from its cluster. The old data must no longer take part in replication, but must not
@@ -13,8 +12,7 @@ namespace Swim.Core.Storage;
 /// prefix <c>aside-EPOCH-</c>. A crash at any moment therefore leaves each file intact under one name or the other. An epoch is a node's
 /// startup counter.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class QuarantinedLog
+internal static class QuarantinedLog
 {
     private const string MarkerFileName = "removed";
     private const string StateSinceFileName = "state-since";

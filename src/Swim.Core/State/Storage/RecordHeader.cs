@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Swim.Core.Contract;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The header that precedes each record in the write-ahead log. It has its own checksum, so even if the record is damaged, the header tells

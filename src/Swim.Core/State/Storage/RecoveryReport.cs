@@ -1,6 +1,4 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>Describes what recovery found when it opened a log.</summary>
 /// <param name="Segments">The number of log files.</param>
@@ -11,8 +9,7 @@ namespace Swim.Core.Storage;
 /// <param name="TornFile">The file whose tail was torn, or null.</param>
 /// <param name="TornOffset">The byte offset in that file at which the torn tail began.</param>
 /// <param name="Bytes">The bytes that headers and records use in all log files.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RecoveryReport(int Segments, long LastPosition, long DroppedBytes, string? TornFile, long TornOffset, long Bytes)
+internal sealed record RecoveryReport(int Segments, long LastPosition, long DroppedBytes, string? TornFile, long TornOffset, long Bytes)
 {
     /// <summary>The position up to which the state came from the checkpoint, or 0 if there was no checkpoint.</summary>
     public long CheckpointPosition { get; init; }

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>One open file of the write-ahead log, with the offset at which its next record goes.</summary>
 /// <param name="File">The open file, which was preallocated and filled with zeros when it was created.</param>

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The first 32 bytes of every log file. Its little-endian fields, with their sizes in bytes, are the magic (8), the format version (4),

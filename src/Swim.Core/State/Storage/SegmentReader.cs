@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Reads the records of one log file through a sliding buffer. It allocates only for lengths that it has checked against the file's size

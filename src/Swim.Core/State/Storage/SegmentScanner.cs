@@ -1,4 +1,4 @@
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Scans the records of one log file in order during recovery or inspection. It reports intact records, skips and reports damaged ones, and

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The first 40 bytes of a checkpoint's shard file, which holds up to 64 buckets. Its little-endian fields, with their sizes in bytes, are

@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Reads one shard file of a checkpoint, which holds a block for each of up to 64 buckets. It delivers every intact block, and reports the

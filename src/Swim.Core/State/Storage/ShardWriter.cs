@@ -1,7 +1,7 @@
 using System.Buffers;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Writes one shard file of a checkpoint, which holds up to 64 buckets. The file has a temporary name until <see cref="Complete"/> is

@@ -1,15 +1,13 @@
-using System.ComponentModel;
 using System.Globalization;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Storage;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Divides the buckets among the files of a checkpoint, called shards, and defines the names of those files. A checkpoint rewrites only the
 /// shards in which a bucket has changed.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Shards
+internal static class Shards
 {
     /// <summary>The maximum number of files in a checkpoint. The last shard holds only the system bucket.</summary>
     public const int Count = 65;

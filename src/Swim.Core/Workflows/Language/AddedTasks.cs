@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Workflows;
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-using Swim.Core.Primitives;
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Workflows;
 
@@ -12,8 +9,7 @@ namespace Swim.Core.Workflows;
 /// Looks up the root value that a reference points into. Returns false if there is none, because the task is unfinished, failed or missing,
 /// or because the run has no input. A JSON null counts as a value.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public delegate bool ValueLookup(ValueReference reference, out JsonNode? value);
+internal delegate bool ValueLookup(ValueReference reference, out JsonNode? value);
 
 /// <summary>Returns the value at the end of a reference's path, or sets <c>failure</c> if there is none.</summary>
 internal delegate JsonNode? ValueSource(ValueReference reference, out TaskFailure? failure);
@@ -23,8 +19,7 @@ internal delegate JsonNode? ValueSource(ValueReference reference, out TaskFailur
 /// <c>output</c>. It builds a new JSON tree, and doesn't modify its inputs. The result is limited to
 /// <see cref="WorkflowLimits.ArgumentsBytesMax"/> bytes and <see cref="DocumentLimits.DepthMax"/> levels of nesting.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ArgumentResolver
+internal static class ArgumentResolver
 {
     // Error: OUTPUT_PATH_NOT_FOUND (workflow logic)
     // Remedy: Compare the path with the output in `swim get ID --task TASK`.

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The settings of a circuit breaker, which stops attempts from starting after repeated failures. Tasks in one namespace share a breaker if
 /// all their settings are equal.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BreakerRule
+internal sealed record BreakerRule
 {
     /// <summary>The maximum value of <see cref="Failures"/> and <see cref="Successes"/>.</summary>
     public const int CountMax = 10_000;

@@ -1,11 +1,10 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Workflows;
 
 /// <summary>
-/// Converts a task's <see cref="Scheduling"/> settings to the JSON values that <c>CanonicalWorkflow</c> stores. Each method returns null
+/// Converts a task's <see cref="SchedulingSettings"/> settings to the JSON values that <c>CanonicalWorkflow</c> stores. Each method returns null
 /// for a default setting, so that the field is omitted and equivalent documents get equal bytes.
 /// </summary>
 internal static class CanonicalScheduling

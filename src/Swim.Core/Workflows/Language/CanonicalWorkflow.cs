@@ -1,10 +1,7 @@
 using System.Buffers.Text;
-using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows;
 
@@ -13,8 +10,7 @@ namespace Swim.Core.Workflows;
 /// document language itself, with aliases resolved and default values omitted. Equivalent YAML and JSON documents produce equal bytes, and
 /// tasks keep their order. Because fields are sorted, this class can also read a few of them without parsing the whole definition.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class CanonicalWorkflow
+internal static class CanonicalWorkflow
 {
     // This field sorts before all others, so it can be read without parsing the rest. A submitted document must not contain it.
     private const string LevelName = "$level";

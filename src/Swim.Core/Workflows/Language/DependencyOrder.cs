@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Workflows;
 
 /// <summary>
@@ -11,8 +9,7 @@ namespace Swim.Core.Workflows;
 /// The task indexes along one cycle, starting with the lowest. Each task depends on the next, and the last depends on the first. The list
 /// is empty if there is no cycle.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DependencyOrder(IReadOnlyList<int> Order, int Layers, IReadOnlyList<int> Cycle)
+internal sealed record DependencyOrder(IReadOnlyList<int> Order, int Layers, IReadOnlyList<int> Cycle)
 {
     /// <summary>
     /// Sorts the tasks, where task i depends on the tasks in <c>dependsOn[i]</c>. Every index must exist, and must not be repeated within a

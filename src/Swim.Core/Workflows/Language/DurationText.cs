@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Globalization;
 
 namespace Swim.Core.Workflows;
 
 /// <summary>Parses and formats durations as they appear in documents, settings and command-line options.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class DurationText
+internal static class DurationText
 {
     /// <summary>Describes the accepted formats, for the end of an error message.</summary>
     public const string Forms = "write a number and ms, s, m, h, d or w, such as 30s, 1h30m or 7d";

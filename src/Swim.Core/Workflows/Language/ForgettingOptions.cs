@@ -1,7 +1,6 @@
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
-namespace Swim.Core.Replication;
+namespace Swim.Core.Workflows;
 
 /// <summary>Specifies how long finished jobs and workflows are retained. Use the same values on every node.</summary>
 public sealed record ForgettingOptions

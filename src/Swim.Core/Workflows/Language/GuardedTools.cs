@@ -1,7 +1,4 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Workflows;
 
@@ -9,8 +6,7 @@ namespace Swim.Core.Workflows;
 /// Determines which grants (permissions) are needed to run a workflow. The guarded tools are those that need a grant: programs, workers'
 /// handlers and MCP servers.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class GuardedTools
+internal static class GuardedTools
 {
     /// <summary>Returns the distinct guarded tools that a run of the definition can start.</summary>
     public static IEnumerable<string> Of(WorkflowDefinition definition) => definition.AllTasks

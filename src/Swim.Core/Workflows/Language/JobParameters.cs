@@ -1,8 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows;
 

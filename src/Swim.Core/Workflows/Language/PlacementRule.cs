@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Workflows;
 
 /// <summary>A task's <c>placement</c> settings, which choose among the nodes that are able to run it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PlacementRule
+internal sealed record PlacementRule
 {
     /// <summary>The settings that allow any node.</summary>
     public static readonly PlacementRule Default = new();
@@ -34,8 +31,7 @@ public sealed record PlacementRule
 }
 
 /// <summary>The distance between two nodes, from nearest to farthest.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum Locality : byte
+internal enum Locality : byte
 {
     /// <summary>The same node.</summary>
     Node = 0,
@@ -51,8 +47,7 @@ public enum Locality : byte
 }
 
 /// <summary>The ways to choose among slots that are equally near.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum Strategy : byte
+internal enum Strategy : byte
 {
     /// <summary>Chooses by a hash of the task, in proportion to the nodes' weights.</summary>
     Ring = 0,
@@ -74,8 +69,7 @@ public enum Strategy : byte
 }
 
 /// <summary>What happens to a task that finds no slot.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum Fallback : byte
+internal enum Fallback : byte
 {
     /// <summary>The task keeps waiting.</summary>
     Queue = 0,

@@ -1,9 +1,6 @@
 using System.Collections.ObjectModel;
-using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Swim.Core.Replication;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Workflows;
 
@@ -11,8 +8,7 @@ namespace Swim.Core.Workflows;
 /// The options with which <see cref="WorkflowReader"/> validates a document. They supply what the reader can't know by itself, such as the
 /// tools that the cluster offers and the documents that were submitted with it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReaderOptions
+internal sealed record ReaderOptions
 {
     /// <summary>
     /// The options for a document that another node has already accepted, and that may therefore use features that are disabled on this
@@ -81,9 +77,8 @@ public sealed record ReaderOptions
 /// <summary>The input of one run, against which the reader checks references to <c>$INPUT</c>.</summary>
 /// <param name="IsGiven">False if the submission has no input.</param>
 /// <param name="Value">The input. If <c>IsGiven</c> is true, null stands for a JSON null.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RunInput(bool IsGiven, JsonNode? Value)
+internal sealed record RunInput(bool IsGiven, JsonNode? Value)
 {
     /// <summary>Records which parts of the input the reader examines, or is null if no record is needed.</summary>
-    public Reading.InputQuestions? Questions { get; init; }
+    public InputQuestions? Questions { get; init; }
 }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Workflows;
@@ -12,8 +11,7 @@ namespace Swim.Core.Workflows;
 /// </param>
 /// <param name="Backoff">The delay before the first retry.</param>
 /// <param name="MaxBackoff">The longest retry delay, unless a handler requests a longer one.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RetryPolicy(int MaxAttempts, TimeSpan Backoff, TimeSpan MaxBackoff)
+internal sealed record RetryPolicy(int MaxAttempts, TimeSpan Backoff, TimeSpan MaxBackoff)
 {
     /// <summary>How the delay grows with each retry.</summary>
     public BackoffGrowth Growth { get; init; }
@@ -51,8 +49,7 @@ public sealed record RetryPolicy(int MaxAttempts, TimeSpan Backoff, TimeSpan Max
 }
 
 /// <summary>How the delay between attempts grows.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum BackoffGrowth
+internal enum BackoffGrowth
 {
     /// <summary>The delay doubles with each retry.</summary>
     Exponential,

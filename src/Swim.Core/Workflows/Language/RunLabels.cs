@@ -1,7 +1,5 @@
-using System.ComponentModel;
 using System.Text;
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows;
 
@@ -9,8 +7,7 @@ namespace Swim.Core.Workflows;
 /// Validates and converts a workflow's labels, the names and values by which users search for it. A definition stores them as a list of
 /// <c>name=value</c> strings in ordinal order.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RunLabels
+internal static class RunLabels
 {
     /// <summary>The maximum number of labels of a workflow.</summary>
     public const int CountMax = 32;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
@@ -8,8 +7,7 @@ namespace Swim.Core.Workflows;
 /// The time zone of a scheduled run, and the zone's offset from UTC at the scheduled time. It is stored with the run, so that neither the
 /// time zone rules of another node nor a later change to the schedule can alter it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RunZone(string Name, int OffsetMinutes)
+internal sealed record RunZone(string Name, int OffsetMinutes)
 {
     private const int OffsetMinutesMax = 24 * 60;
 

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Workflows;
 
 /// <summary>
@@ -8,8 +6,7 @@ namespace Swim.Core.Workflows;
 /// such a loop endless.
 /// </summary>
 /// <param name="next">The host's function that computes the next occurrence.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ScheduleTicks(Timetable next)
+internal sealed class ScheduleTicks(Timetable next)
 {
     private const long SecondMs = 1_000;
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Workflows;
 
 /// <summary>Validates task IDs, the names that identify tasks within a workflow.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TaskId
+internal static class TaskId
 {
     /// <summary>Describes a valid ID, for error messages.</summary>
     public const string Rule = "1 to 128 of the characters A-Z a-z 0-9 _ - .";

@@ -1,6 +1,3 @@
-using System.ComponentModel;
-using Swim.Core.Workflows.Tools;
-
 namespace Swim.Core.Workflows;
 
 /// <summary>
@@ -9,8 +6,7 @@ namespace Swim.Core.Workflows;
 /// </summary>
 /// <param name="Tool">The tool's name.</param>
 /// <param name="Capabilities">The capabilities that the node or worker must also have, in ordinal order and separated by spaces.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TaskNeed(string Tool, string Capabilities = "")
+internal sealed record TaskNeed(string Tool, string Capabilities = "")
 {
     /// <summary>True if a worker runs the tool, and false if it is built into the nodes.</summary>
     public bool IsForWorker { get; } = WorkerTool.Is(Tool);

@@ -1,18 +1,13 @@
-using System.ComponentModel;
-using Swim.Core.Workflows.Control;
-
 namespace Swim.Core.Workflows;
 
 /// <summary>Returns a schedule's first occurrence after the given time, in Unix milliseconds, or null if there is none.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public delegate long? Timetable(long afterMs);
+internal delegate long? Timetable(long afterMs);
 
 /// <summary>
 /// Computes the occurrences (ticks) of schedules with a fixed period, and the idempotency keys of scheduled runs. The core has no time zone
 /// data, so its host evaluates cron expressions.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Timetables
+internal static class Timetables
 {
     /// <summary>The prefix of a schedule with a fixed period.</summary>
     public const string EveryWord = "@every";

@@ -1,10 +1,7 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows;
 
@@ -20,8 +17,7 @@ namespace Swim.Core.Workflows;
 /// the expression.
 /// </param>
 /// <param name="Steps">The path from the root of the value. A list index is a decimal number.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
+internal sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
 {
     /// <summary>The start of a reference to an output.</summary>
     public const string OutputMarker = "$OUTPUT[";

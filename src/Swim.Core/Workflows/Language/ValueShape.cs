@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -8,8 +7,7 @@ namespace Swim.Core.Workflows;
 /// Describes what is known about a JSON value before the workflow runs: its type, and the shapes of its members or elements. The reader
 /// uses shapes to reject references whose path can never exist.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ValueShape
+internal sealed class ValueShape
 {
     /// <summary>The shape of a value that is known only at run time, in which any path may exist.</summary>
     public static readonly ValueShape Unknown = new("", [], static _ => Unknown!);

@@ -1,8 +1,6 @@
-using System.ComponentModel;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows;
 
@@ -12,8 +10,7 @@ namespace Swim.Core.Workflows;
 /// other value as canonical JSON. A doubled dollar sign is an escape, so <c>$$OUTPUT[</c> and <c>$$INPUT</c> produce the text
 /// <c>$OUTPUT[</c> and <c>$INPUT</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ValueTemplate
+internal sealed class ValueTemplate
 {
     private readonly List<(string Literal, ValueReference? Reference)> _parts = [];
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Workflows;
 
 /// <summary>The values that apply if a document doesn't specify them. The canonical form omits fields that have these values.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class WorkflowDefaults
+internal static class WorkflowDefaults
 {
     /// <summary>The name of a workflow whose document has none.</summary>
     public const string Name = "workflow";

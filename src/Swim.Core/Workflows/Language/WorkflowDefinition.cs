@@ -1,6 +1,4 @@
-using System.ComponentModel;
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Workflows;
 
@@ -16,8 +14,7 @@ namespace Swim.Core.Workflows;
 /// <param name="Output">
 /// The workflow's result, as a JSON value that may contain <c>$OUTPUT[...]</c> references. It is null if the document defines none.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkflowDefinition(
+internal sealed record WorkflowDefinition(
     string Name,
     IReadOnlyList<TaskDefinition> Tasks,
     IReadOnlyList<int> TopologicalOrder,
@@ -159,8 +156,7 @@ internal enum WorkflowKind : byte
 }
 
 /// <summary>What happens to a task that received another task's result, if a merge after a partition replaces that result.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum WinnerChangePolicy : byte
+internal enum WinnerChangePolicy : byte
 {
     /// <summary>The task's own result stays valid, and is flagged and reported.</summary>
     Accept = 0,
@@ -173,8 +169,7 @@ public enum WinnerChangePolicy : byte
 }
 
 /// <summary>The agreement that an attempt needs before it starts, which determines the behavior in a network partition.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum WorkflowConsistency : byte
+internal enum WorkflowConsistency : byte
 {
     /// <summary>
     /// Only the planner, the node that schedules the workflow's tasks, must have stored the attempt. Both sides of a partition continue,
@@ -201,8 +196,7 @@ public enum WorkflowConsistency : byte
 /// <param name="Retry">The retry policy for failures that the tool reports.</param>
 /// <param name="Timeout">The time limit for one attempt. The default is 30 seconds, and zero uses the handler's own setting.</param>
 /// <param name="AtMostOnce">True to fail the task, instead of running it again, if an attempt is lost together with its executor.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TaskDefinition(
+internal sealed record TaskDefinition(
     int Index,
     string Id,
     TaskNeed Need,
@@ -227,7 +221,7 @@ public sealed record TaskDefinition(
     internal bool IsReplayed { get; init; }
 
     /// <summary>The settings that determine when and where the task gets a slot.</summary>
-    public Scheduling Scheduling { get; init; } = Scheduling.Default;
+    public SchedulingSettings Scheduling { get; init; } = SchedulingSettings.Default;
 
     /// <summary>The tool to run, as <c>pool:name</c>.</summary>
     public string Tool => Need.Tool;

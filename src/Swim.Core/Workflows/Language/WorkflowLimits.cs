@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Swim.Core.Workflows;
 
 /// <summary>The limits for a workflow definition, and for the data that its tasks exchange.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class WorkflowLimits
+internal static class WorkflowLimits
 {
     /// <summary>The size limit for a canonical definition together with the run's input, in bytes.</summary>
     public const int DefinitionBytesMax = 16 * 1024 * 1024;

@@ -1,8 +1,4 @@
-using System.ComponentModel;
 using Swim.Core.Replication;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Reading;
 
 namespace Swim.Core.Workflows;
 
@@ -11,8 +7,7 @@ namespace Swim.Core.Workflows;
 /// the workflow runs, and rejects features that this version wouldn't honor. Each error has a location and says how to fix it. Invalid
 /// input never causes an exception.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class WorkflowReader
+internal static class WorkflowReader
 {
     internal static readonly string[] Fields =
     [
@@ -55,7 +50,7 @@ public static class WorkflowReader
     /// </summary>
     internal static WorkflowDefinition? ReadWorkflow(
         ReadingContext context, LocatedNode location, List<TaskDependency>? outerDependencies, GroupKind? kind = null,
-        Scheduling? inherited = null)
+        SchedulingSettings? inherited = null)
     {
         if (ObjectFields.Of(context, location, "A workflow", context.Options.IsStored ? StoredFields : Fields) is not { } fields)
             return null;
@@ -85,13 +80,13 @@ public static class WorkflowReader
         return elements is null || body.Group is null ? body : LoopExpander.Expand(body, elements.Value);
     }
 
-    private static TaskDefaults ReadDefaults(ReadingContext context, ObjectFields fields, Scheduling? inherited)
+    private static TaskDefaults ReadDefaults(ReadingContext context, ObjectFields fields, SchedulingSettings? inherited)
     {
         if (!context.Options.IsStored) context.Known = new KnownValues([], context.Options.Input, null);
         var handling = RetryReader.ErrorHandlingOf(context, fields);
         return new TaskDefaults(
             handling is null ? default : RetryReader.ReadErrorHandling(handling),
-            SchedulingReader.ReadForWorkflow(context, fields, handling, inherited ?? Scheduling.Default),
+            SchedulingReader.ReadForWorkflow(context, fields, handling, inherited ?? SchedulingSettings.Default),
             fields.TryGet("defaults", out var defaults) ? ObjectFields.Of(context, defaults, "defaults", TaskReader.Settings) : null);
     }
 

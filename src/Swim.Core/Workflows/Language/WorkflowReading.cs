@@ -1,12 +1,9 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
-using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows;
 
 /// <summary>The result of <c>WorkflowReader</c>: either a definition, or at least one error.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkflowReading
+internal sealed record WorkflowReading
 {
     /// <summary>Creates the result for a valid document.</summary>
     public WorkflowReading(WorkflowDefinition definition) => Definition = definition;

@@ -1,8 +1,8 @@
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Reconstructs the ID of a task's current attempt from the task's status, which records the claim (the planner's assignment of the

@@ -1,7 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Determines whether a workflow's failure still has to be reported to its failure handler. The planner reports a failure by enqueuing a

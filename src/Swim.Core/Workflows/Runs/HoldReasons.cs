@@ -1,9 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Keys;
-using Swim.Core.Workflows;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs;
+namespace Swim.Core.Workflows;
 
 /// <summary>The reason why a ready task may not start. If several reasons apply, the planner acts on the first one in this list.</summary>
 internal enum HoldReason

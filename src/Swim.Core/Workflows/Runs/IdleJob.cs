@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Activities;
-using Swim.Core.Workflows;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The little that lists and counts need to know about a waiting job, so that the job's task states can be dropped from memory. It holds no

@@ -1,6 +1,4 @@
-using Swim.Core.Workflows;
-
-namespace Swim.Core.Runs;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// A queue of the tasks whose recorded inputs must be compared with the current results of their dependencies. A merge after a partition

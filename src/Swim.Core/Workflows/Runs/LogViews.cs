@@ -1,8 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs;
+namespace Swim.Core.Workflows;
 
 /// <summary>Serves <c>LogsCommand</c> by assembling an attempt's log from the log pages in the workflow's cells.</summary>
 internal static class LogViews

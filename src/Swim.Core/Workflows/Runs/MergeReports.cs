@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Derives a workflow's merge report from its cells (replicated values). Both sides of a network partition may run the same task, and only
@@ -56,7 +54,7 @@ internal static partial class MergeReports
         ReferenceEquals(cached, None) && key.Kind switch
         {
             CellKind.Duplicate or CellKind.Displaced or CellKind.AttemptEnd => false,
-            CellKind.FirmEntry or CellKind.JournalEntry or CellKind.Chunk or CellKind.ChildForked => !cells.HasCommittedEntry,
+            CellKind.CommitMarker or CellKind.JournalEntry or CellKind.Chunk or CellKind.ChildForked => !cells.HasCommittedEntry,
             CellKind.Result or CellKind.Status when HasOlderResult(cells, (int)key.Subkey.A) => false,
             CellKind.Result => !cells.HasTwoResults(key.Subkey.A),
             _ => true,

@@ -1,10 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Runs.Activities;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Workflows;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Builds the <see cref="RunBrief"/> of a workflow: the activity, key and input summary that views and lists show. The workflow's

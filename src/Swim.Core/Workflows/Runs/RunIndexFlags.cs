@@ -1,4 +1,4 @@
-namespace Swim.Core.Runs;
+namespace Swim.Core.Workflows;
 
 /// <summary>The indexes and counts of the <see cref="RunTable"/> that include a run, as of the table's last update of that run.</summary>
 [Flags]

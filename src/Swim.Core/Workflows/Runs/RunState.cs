@@ -1,17 +1,8 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Activities;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Keys;
-using Swim.Core.Runs.Sagas;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The state of every task in a workflow, derived from the workflow's cells (its replicated values). Skipped tasks and the workflow's
@@ -39,8 +30,7 @@ namespace Swim.Core.Runs;
 /// <item>A task counts as succeeded only once its whole result is on this node. Until then, it counts as running.</item>
 /// </list>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RunState
+internal sealed class RunState
 {
     private static readonly int StateCount = (int)Enum.GetValues<TaskState>().Max() + 1;
 

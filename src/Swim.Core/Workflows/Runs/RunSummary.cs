@@ -1,12 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
-using Swim.Core.Workflows;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The facts about a run that lists display and filter by. The summary stays in memory after the run's task states have been dropped.

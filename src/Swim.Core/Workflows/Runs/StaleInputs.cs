@@ -1,10 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Finds the attempts that used a result which a merge has since replaced. Each claim records the results that its attempt receives, and

@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 
-namespace Swim.Core.Runs;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Caches the task views of a run that clients are watching, so that only the changed tasks are rendered again. The cache is usable only

@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 
-namespace Swim.Core.Runs;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// An amount of space in a workflow view, whose size is limited so that it fits into one response. It represents either the space that

@@ -1,16 +1,14 @@
-using System.ComponentModel;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Extension properties that expose the derived state of a workflow on its cells (its replicated values). They are shortcuts to the
 /// workflow's <c>DerivedRun</c>, which caches that state.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class WorkflowRuns
+internal static class WorkflowRuns
 {
     extension(WorkflowCells cells)
     {

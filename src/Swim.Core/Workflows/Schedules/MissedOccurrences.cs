@@ -1,4 +1,4 @@
-namespace Swim.Core.Schedules;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Counts the occurrences that a schedule has missed since the last one that it handled. The count is kept in memory, and stored with the

@@ -1,14 +1,11 @@
 using Swim.Core.Api;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Workflows;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 
-namespace Swim.Core.Schedules;
+namespace Swim.Core.Workflows;
 
 /// <summary>Sends a command to the nodes that store its target, as a client would, and passes the reply to the callback.</summary>
 internal delegate void CommandSender(BucketCommand command, Action<Reply> onReply);

@@ -1,9 +1,9 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 
-namespace Swim.Core.Schedules;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Reads and writes a schedule's progress: its last handled occurrence, and how far a backfill (a request to run past occurrences) has

@@ -1,13 +1,10 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
-using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 
-namespace Swim.Core.Schedules;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Fires the occurrences of the schedules (recurring jobs) that this node plans. Several nodes store each schedule, but only one of them,

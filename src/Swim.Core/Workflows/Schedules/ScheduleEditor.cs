@@ -1,13 +1,11 @@
 using Swim.Core.Api;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Workflows;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 
-namespace Swim.Core.Schedules;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Applies one <c>ScheduleCommand</c>, such as saving, pausing or deleting a schedule, by writing the schedule's cells (units of replicated

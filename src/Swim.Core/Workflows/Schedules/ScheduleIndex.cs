@@ -1,8 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Schedules;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Keeps the schedules of each namespace in list order, so that a page of a list reads only its own entries. The index is updated lazily,

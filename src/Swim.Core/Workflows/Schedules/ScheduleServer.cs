@@ -1,11 +1,11 @@
 using Swim.Core.Api;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 
-namespace Swim.Core.Schedules;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Serves the commands about schedules (recurring jobs) on a node that stores the schedule: reading, listing, changing and manually

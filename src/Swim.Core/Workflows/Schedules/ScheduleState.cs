@@ -1,12 +1,10 @@
 using Swim.Core.Api;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Workflows;
+using Swim.Core.State;
 
-namespace Swim.Core.Schedules;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The next occurrence of a schedule. <c>OccurrenceMs</c> is its nominal time, and <c>AtMs</c> is the time to handle it, which includes

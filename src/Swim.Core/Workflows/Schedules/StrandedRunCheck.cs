@@ -1,7 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Schedules;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Determines whether a schedule's run is stranded: nothing is running in it or its children, and its remaining tasks wait, directly or

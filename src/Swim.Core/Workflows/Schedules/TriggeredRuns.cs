@@ -1,9 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 
-namespace Swim.Core.Schedules;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Records a schedule's manually triggered runs that count for its overlap policy. A schedule's cells (units of replicated state) stay for

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Text;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Observability;
 
 namespace Swim.Node.Hosting.Stalls;

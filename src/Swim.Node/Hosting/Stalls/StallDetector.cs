@@ -1,4 +1,4 @@
-using Swim.Core.Cells;
+using Swim.Core.State;
 
 namespace Swim.Node.Hosting.Stalls;
 

@@ -1,6 +1,6 @@
 using Swim.Client;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.State;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Observability;

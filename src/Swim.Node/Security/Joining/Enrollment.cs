@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Swim.Client;
 using Swim.Client.Security;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Encryption;

@@ -1,5 +1,4 @@
-using Swim.Core.Runs.Journals;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Swim.Node.Documents;
 using Swim.V1;
 

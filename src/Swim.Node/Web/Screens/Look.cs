@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows;
 using Swim.V1;
 
 namespace Swim.Node.Web.Screens;

@@ -1,4 +1,4 @@
-using Swim.Core.Runs.Journals;
+using Swim.Core.Workflows;
 using Swim.V1;
 
 namespace Swim.Node.Web.Screens;

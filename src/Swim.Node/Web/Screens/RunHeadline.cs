@@ -1,4 +1,3 @@
-using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 using Swim.V1;
 

@@ -1,4 +1,4 @@
-using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows;
 using Swim.Node.Web.Graphs;
 using Swim.V1;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Swim.Node.Transport;
 
 namespace Swim.Node.Workers.Http;

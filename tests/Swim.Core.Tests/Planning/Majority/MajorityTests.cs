@@ -1,11 +1,10 @@
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
-using Swim.Core.Runs;
+using Swim.Core.Replication;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Core.Tests.Kernel;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Planning.Majority;

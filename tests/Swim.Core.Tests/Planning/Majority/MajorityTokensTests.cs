@@ -1,6 +1,6 @@
-using Swim.Core.Clocks;
-using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Planning.Majority;

@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
-using Swim.Core.Planning.Majority;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
 using Xunit;
 
 namespace Swim.Core.Tests.Planning.Majority;
@@ -19,7 +19,7 @@ internal sealed class SoleVoter
     private readonly int _members;
     private readonly SortedSet<NodeId> _left = [];
     private Now _now;
-    private Placement? _placement;
+    private PlacementView? _placement;
 
     public SoleVoter(NodeId self, int members, IEnumerable<ReadOnlyMemory<byte>> log, Now now)
     {
@@ -30,7 +30,7 @@ internal sealed class SoleVoter
         TellMembers();
     }
 
-    public Placement Placement => _placement!;
+    public PlacementView Placement => _placement!;
 
     /// <summary>Names those that count where all of the voters do.</summary>
     public static ulong CountingOf(IReadOnlyList<NodeId> voters) => MajorityVoter.CountingOf(PlacementOf(new NodeId(1), 9, []), voters);
@@ -65,10 +65,10 @@ internal sealed class SoleVoter
         _core.OnPlacement(_now, _placement, new Outbox());
     }
 
-    private static Placement PlacementOf(NodeId self, int members, SortedSet<NodeId> left)
+    private static PlacementView PlacementOf(NodeId self, int members, SortedSet<NodeId> left)
     {
         var all = Enumerable.Range(1, members).Select(static id => new NodeId((ulong)id)).ToImmutableSortedDictionary(static id => id, id => new MemberRecord(
             id, 1, 0, left.Contains(id) ? MemberState.Left : MemberState.Alive, new MemberMeta($"n{id.Value}", "h", 1, 2, 3, "", 16)));
-        return Placement.Build(7, 3, self, new MembersSnapshot(1, all, 1), null);
+        return PlacementView.Build(7, 3, self, new MembersSnapshot(1, all, 1), null);
     }
 }

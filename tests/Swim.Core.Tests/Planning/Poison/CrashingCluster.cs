@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
-using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Core.Tests.Kernel;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Planning.Poison;

@@ -1,5 +1,5 @@
 using FsCheck.Xunit;
-using Swim.Core.Planning.Queue;
+using Swim.Core.Scheduling;
 using Swim.Core.Workflows;
 using Xunit;
 

@@ -1,7 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Repair;
 using Swim.Core.Tests.Kernel;
 using Swim.Core.Workflows;
 using Xunit;

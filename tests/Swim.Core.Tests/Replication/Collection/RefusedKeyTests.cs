@@ -1,9 +1,9 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Collection;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Replication.Collection;

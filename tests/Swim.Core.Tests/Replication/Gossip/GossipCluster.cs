@@ -2,11 +2,9 @@ using System.Collections.Immutable;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Gossip;
-using Swim.Core.Replication.Repair;
 
 namespace Swim.Core.Tests.Replication.Gossip;
 
@@ -17,7 +15,7 @@ namespace Swim.Core.Tests.Replication.Gossip;
 internal sealed class GossipCluster
 {
     private const ulong ClusterId = 7;
-    private static readonly Dictionary<int, Placement> _rings = [];
+    private static readonly Dictionary<int, PlacementView> _rings = [];
     private readonly Node[] _nodes;
     private readonly PriorityQueue<Action, (long Due, long Order)> _events = new();
     private readonly Prng _prng;
@@ -38,7 +36,7 @@ internal sealed class GossipCluster
         {
             Give(node, outbox => node.Core.Start(Now, outbox));
             _rings.TryGetValue(nodes, out var ring);
-            var placement = _rings[nodes] = Placement.Build(ClusterId, 3, node.Id, members, ring);
+            var placement = _rings[nodes] = PlacementView.Build(ClusterId, 3, node.Id, members, ring);
             Give(node, outbox => node.Core.OnPlacement(Now, placement, outbox));
         }
 

@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Gossip;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Xunit;
-using Rumours = Swim.Core.Replication.Gossip.GossipQueue;
+using Rumours = Swim.Core.Replication.GossipQueue;
 
 namespace Swim.Core.Tests.Replication.Gossip;
 

@@ -1,7 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Replication.Handoff;

@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Handoff;
-using Swim.Core.Replication.Push;
-using Swim.Core.Ring;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Core.Tests.Kernel;
 using Swim.Core.Tests.Replication.Repair;
 using Xunit;

@@ -1,10 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Replication.Push;

@@ -1,6 +1,6 @@
-using Swim.Core.Cells;
 using Swim.Core.Kernel;
-using Swim.Core.Replication.Push;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Core.Tests.Replication.Repair;
 using Xunit;
 

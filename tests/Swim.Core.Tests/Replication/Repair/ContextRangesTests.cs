@@ -1,7 +1,7 @@
 using FsCheck.Xunit;
-using Swim.Core.Crdt;
 using Swim.Core.Kernel;
-using Swim.Core.Replication.Repair;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Xunit;
 
 namespace Swim.Core.Tests.Replication.Repair;

@@ -1,8 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Repair;
-using Swim.Core.Runs.Control;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Core.Tests.Control;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Replication.Repair;

@@ -1,14 +1,10 @@
 using System.Collections.Immutable;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
+using Swim.Core.State;
 
 namespace Swim.Core.Tests.Replication.Repair;
 
@@ -16,7 +12,7 @@ namespace Swim.Core.Tests.Replication.Repair;
 /// Two replicas of everything on virtual time, filled by hand and left to repair each other. Every message goes through its bytes, and
 /// the bytes are counted.
 /// </summary>
-public sealed class RepairPair
+internal sealed class RepairPair
 {
     /// <summary>The bucket of the cells that <see cref="CellOf"/> makes by default.</summary>
     public const int Bucket = 3;

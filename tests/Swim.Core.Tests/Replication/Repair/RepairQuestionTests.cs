@@ -2,10 +2,9 @@ using System.Collections.Immutable;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Repair;
 using Xunit;
 
 namespace Swim.Core.Tests.Replication.Repair;
@@ -49,10 +48,10 @@ public sealed class RepairQuestionTests
 
     private static Now At(int ms) => new((1_000 + ms) * Now.TicksPerMs, 1_700_000_000_000 + ms);
 
-    private static Placement Both()
+    private static PlacementView Both()
     {
         var members = new[] { Self, Peer }.ToImmutableSortedDictionary(static id => id, static id => new MemberRecord(
             id, 1, 0, MemberState.Alive, new MemberMeta("n", "h", 1, 2, 3, "", 4)));
-        return Placement.Build(7, 3, Self, new MembersSnapshot(1, members, 1), null);
+        return PlacementView.Build(7, 3, Self, new MembersSnapshot(1, members, 1), null);
     }
 }

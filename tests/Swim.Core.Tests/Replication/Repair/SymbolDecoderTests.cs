@@ -1,5 +1,5 @@
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Repair;
+using Swim.Core.Replication;
 using Xunit;
 
 namespace Swim.Core.Tests.Replication.Repair;

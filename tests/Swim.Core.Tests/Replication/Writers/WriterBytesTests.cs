@@ -1,7 +1,5 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
-using Swim.Core.Replication.Repair;
-using Swim.Core.Replication.Writers;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Core.Tests.Replication.Repair;
 using Xunit;
 using Xunit.Abstractions;

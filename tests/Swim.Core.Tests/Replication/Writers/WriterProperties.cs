@@ -1,8 +1,6 @@
 using FsCheck.Xunit;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
-using Swim.Core.Replication.Writers;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Xunit;
 using static Swim.Core.Tests.Replication.Writers.WriterStates;
 

@@ -1,9 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Writers;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Xunit;
 using static Swim.Core.Tests.Replication.Writers.WriterStates;
 

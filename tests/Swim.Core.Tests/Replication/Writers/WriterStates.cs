@@ -1,14 +1,10 @@
 using System.Collections.Immutable;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Writers;
+using Swim.Core.State;
 
 namespace Swim.Core.Tests.Replication.Writers;
 
@@ -25,7 +21,7 @@ internal sealed class WriterStates
         var records = Enumerable.Range(1, members).ToImmutableSortedDictionary(
             static id => new NodeId((ulong)id), static id => new MemberRecord(new NodeId((ulong)id), 1, 1, MemberState.Alive, new MemberMeta($"n{id}", "h", 1, 2, 3, "", 16)));
         foreach (var dead in down ?? []) records = records.SetItem(dead, records[dead] with { State = MemberState.Dead });
-        State.Placement = Placement.Build(7, 3, State.Call.Self, new MembersSnapshot(1, records, 1), null);
+        State.Placement = PlacementView.Build(7, 3, State.Call.Self, new MembersSnapshot(1, records, 1), null);
         State.Store.CloseRecord = () => State.Store.Commit(State.Outbox);
         Acks = new ReplicationAcks(State.Call, State.Store);
         Retirement = new WriterRetirement(State.Call, State.Store, Acks);

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Workflows.Documents;

@@ -1,4 +1,4 @@
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Workflows.Documents;

@@ -1,6 +1,5 @@
 using System.Text;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Tests.Workflows.Expressions;
 

@@ -1,9 +1,5 @@
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions;
-using Swim.Core.Workflows.Expressions.Functions;
-using Swim.Core.Workflows.Expressions.Syntax;
-using Swim.Core.Workflows.Expressions.Values;
+using Swim.Core.Workflows;
 using Xunit;
 using static Swim.Core.Tests.Workflows.Expressions.Evaluating;
 

@@ -1,6 +1,5 @@
 using System.Collections;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions;
+using Swim.Core.Workflows;
 using Xunit;
 using static Swim.Core.Tests.Workflows.Expressions.Evaluating;
 

@@ -1,4 +1,4 @@
-using Swim.Core.Workflows.Expressions;
+using Swim.Core.Workflows;
 using Xunit;
 using static Swim.Core.Tests.Workflows.Expressions.Evaluating;
 

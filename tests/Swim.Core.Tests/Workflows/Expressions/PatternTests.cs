@@ -1,9 +1,6 @@
 using System.Text.RegularExpressions;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions;
-using Swim.Core.Workflows.Expressions.Matching;
-using Swim.Core.Workflows.Expressions.Values;
+using Swim.Core.Workflows;
 using Xunit;
 using static Swim.Core.Tests.Workflows.Expressions.Evaluating;
 

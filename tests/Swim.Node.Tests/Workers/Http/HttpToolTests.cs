@@ -3,7 +3,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Swim.Node.Workers.Http;
 using Xunit;
 

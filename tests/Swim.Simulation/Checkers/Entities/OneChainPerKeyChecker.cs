@@ -1,5 +1,4 @@
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Simulation.Checkers.Methods;
 using Swim.Simulation.Entities;
 using Swim.Simulation.Methods;

@@ -1,4 +1,4 @@
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 using Swim.Simulation.Checkers.Methods;
 using Swim.Simulation.Entities;
 using Swim.Simulation.Methods;

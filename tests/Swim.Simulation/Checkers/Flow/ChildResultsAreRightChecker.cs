@@ -1,6 +1,5 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 using Swim.Simulation.Flows;
 

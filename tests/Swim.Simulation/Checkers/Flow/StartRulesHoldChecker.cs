@@ -1,9 +1,8 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
-using Swim.Core.Planning.Holds;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Flows;
 
 namespace Swim.Simulation.Checkers.Flow;

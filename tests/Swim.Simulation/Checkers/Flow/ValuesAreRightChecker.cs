@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
 using Swim.Core.Workflows;
 using Swim.Simulation.Flows;
 

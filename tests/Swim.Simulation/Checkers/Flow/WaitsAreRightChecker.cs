@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Flows;
 
 namespace Swim.Simulation.Checkers.Flow;
@@ -57,7 +57,7 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
         claim.Written.Action == FlowAction.Time ? claim.Written.Ms
         : claim.Written.Ms == 0 ? long.MaxValue : claim.WallMs + claim.Written.Ms;
 
-    private static ulong EventsAfter(FlowState state, int task, Core.Crdt.TaskStatus? status) =>
+    private static ulong EventsAfter(FlowState state, int task, Core.State.TaskStatus? status) =>
         (state.Cells.TargetOf(task, status) as WaitTarget)?.EventsAfter ?? 0;
 
     private static string RoundOf(FlowState state, int generation) => $"{state.Run.Rounds}/{generation}";

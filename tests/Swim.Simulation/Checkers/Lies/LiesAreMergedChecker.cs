@@ -1,4 +1,4 @@
-using Swim.Core.Cells;
+using Swim.Core.State;
 using Swim.Simulation.Lies;
 using Swim.Simulation.Nodes;
 

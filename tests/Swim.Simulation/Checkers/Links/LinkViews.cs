@@ -1,5 +1,5 @@
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Simulation.Nodes;
 
 namespace Swim.Simulation.Checkers.Links;

@@ -1,5 +1,4 @@
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Simulation.Messages;
 using Swim.Simulation.Methods;
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Pools;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Simulation.Methods;
 using Swim.Simulation.Workers;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Contract;
+using Swim.Core.Workflows;
 using Swim.Simulation.Entities;
 using Swim.Simulation.Methods;
 

@@ -1,7 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Methods;
 
 namespace Swim.Simulation.Checkers.Methods;

@@ -1,4 +1,4 @@
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 using Swim.Simulation.Methods;
 
 namespace Swim.Simulation.Checkers.Methods;

@@ -1,8 +1,5 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 using Swim.Simulation.Disk;
 using Swim.Simulation.Nodes;

@@ -1,7 +1,6 @@
 using MessagePack;
-using Swim.Core.Cells;
 using Swim.Core.Kernel;
-using Swim.Core.Storage;
+using Swim.Core.State;
 
 namespace Swim.Simulation.Checkers.Replay;
 

@@ -1,7 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Evidence;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Sagas;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Evidence;
 using Swim.Simulation.Sagas;
 

@@ -1,8 +1,6 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Workflows.Control;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
 namespace Swim.Simulation.Checkers.Sagas;
 

@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
+using Swim.Core.Workflows;
 using Swim.Simulation.Schedules;
 
 namespace Swim.Simulation.Checkers.Schedules;

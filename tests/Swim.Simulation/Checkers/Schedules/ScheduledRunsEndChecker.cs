@@ -1,5 +1,5 @@
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
+using Swim.Core.Workflows;
 using Swim.Simulation.Schedules;
 
 namespace Swim.Simulation.Checkers.Schedules;

@@ -1,5 +1,5 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.State;
 using Swim.Simulation.Schedules;
 
 namespace Swim.Simulation.Checkers.Schedules;

@@ -1,9 +1,9 @@
 using MessagePack;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Consensus.Checks;
+namespace Swim.Core.Replication;
 
 /// <summary>One node's writes in a bucket, as exchanged in a quorum check. See <c>QuorumChecker</c> for the protocol.</summary>
 /// <param name="Bucket">The bucket that is checked.</param>

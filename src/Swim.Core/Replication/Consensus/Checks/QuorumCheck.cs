@@ -1,7 +1,7 @@
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Consensus.Checks;
+namespace Swim.Core.Replication;
 
 /// <summary>One exchange of a bucket's writes with its home owners. All decisions that wait for it share it.</summary>
 internal sealed class QuorumCheck(int bucket, long serial)

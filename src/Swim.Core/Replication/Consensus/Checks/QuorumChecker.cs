@@ -1,12 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
-using Swim.Core.Replication.Repair;
-using Swim.Core.Replication.Writers;
+using Swim.Core.State;
 
-namespace Swim.Core.Consensus.Checks;
+namespace Swim.Core.Replication;
 
 /// <summary>
 /// Runs quorum checks, and answers those of other nodes. A check exchanges one bucket's writes with a majority of its home owners, so that

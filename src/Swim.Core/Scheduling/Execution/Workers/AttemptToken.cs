@@ -1,12 +1,12 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
 using MessagePack;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Execution.Workers;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The opaque token by which a worker refers to an attempt. It contains everything that another node needs to take over the attempt if the

@@ -1,8 +1,7 @@
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Execution.Workers;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Sends this node's catalog of worker groups to every member, and repeats it until that member acknowledges it. Planners use the catalogs

@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Execution.Workers;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Remembers which worker made the last decision of each recent workflow method run. A workflow method is a workflow written as code, and a

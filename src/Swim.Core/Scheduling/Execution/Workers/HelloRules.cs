@@ -1,16 +1,12 @@
-using System.ComponentModel;
 using System.Text;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Execution.Workers;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Validates a <c>WorkerHello</c>, the first message of a worker. The host checks it before it passes the message to <c>SchedulerCore</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class HelloRules
+internal static class HelloRules
 {
     /// <summary>The maximum number of pools that one worker serves.</summary>
     public const int PoolsMax = 64;

@@ -1,9 +1,8 @@
 using Swim.Core.Contract;
 using Swim.Core.Membership;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Execution.Workers;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The slots of this node's workers that serve the same pool with the same handlers and capabilities. Those slots are interchangeable, so

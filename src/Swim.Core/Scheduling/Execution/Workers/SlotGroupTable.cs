@@ -1,8 +1,7 @@
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Execution.Workers;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Assigns this node's workers to slot groups. Workers with the same pool, handlers and capabilities share a <c>SlotGroup</c>. The list of

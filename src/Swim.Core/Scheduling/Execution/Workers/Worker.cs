@@ -1,9 +1,6 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning.Health;
-using Swim.Core.Pools;
-using Swim.Core.Pools.Elastic;
 
-namespace Swim.Core.Execution.Workers;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// A node's state for one connection of a worker, which is a process (or the node's own process) that runs handlers. It outlives the

@@ -1,10 +1,8 @@
 using Swim.Core.Contract;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Execution.Workers;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// An attempt that one of this node's workers is running, with its time limits. To stop it, the node tells the worker and waits for a grace

@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 
-namespace Swim.Core.Execution.Workers;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Reports the end of an attempt that a handler or worker ran, for the metrics. If the worker moved between nodes during the attempt, only

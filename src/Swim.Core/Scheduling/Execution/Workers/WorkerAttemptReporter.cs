@@ -1,7 +1,6 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 
-namespace Swim.Core.Execution.Workers;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Sends <c>AttemptsHeld</c> heartbeats, which tell planners which attempts this node's workers are running. A progress report is sent

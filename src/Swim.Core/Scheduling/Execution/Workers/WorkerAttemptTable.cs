@@ -1,13 +1,9 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
-using Swim.Core.Planning.Health;
-using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Execution.Workers;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Tracks the attempts of this node's workers, from their assignment until an owner has stored their outcome. It enforces their time

@@ -1,24 +1,20 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Execution.Workers;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// A message from a worker, or an event on its connection, that the host passes to <c>SchedulerCore</c>. The host has checked the size
 /// limits of JSON values, and nothing else.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record WorkerInput;
+internal abstract record WorkerInput;
 
 /// <summary>A handler that a worker offers, with its default options. An option is zero if the handler has no default for it.</summary>
 /// <param name="Tool">The handler's full name, including its pool.</param>
 /// <param name="Attempts">The number of failed attempts after which its task is FAILED.</param>
 /// <param name="Timeout">How long an attempt may run.</param>
 /// <param name="HeartbeatTimeout">How long an attempt may go without progress or a checkpoint.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HandlerOffer(string Tool, int Attempts = 0, TimeSpan Timeout = default, TimeSpan HeartbeatTimeout = default)
+internal sealed record HandlerOffer(string Tool, int Attempts = 0, TimeSpan Timeout = default, TimeSpan HeartbeatTimeout = default)
 {
     /// <summary>The JSON Schema of the handler's arguments, or empty if it has none.</summary>
     public string Schema { get; init; } = "";
@@ -31,8 +27,7 @@ public sealed record HandlerOffer(string Tool, int Attempts = 0, TimeSpan Timeou
 }
 
 /// <summary>The handlers that a worker has for one pool, and how many of that pool's tasks it runs at once.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ServedPool(string Pool, int Slots, IReadOnlyList<HandlerOffer> Handlers)
+internal sealed record ServedPool(string Pool, int Slots, IReadOnlyList<HandlerOffer> Handlers)
 {
     /// <summary>True if its tasks don't count toward <see cref="WorkerHello.TotalSlots"/>.</summary>
     internal bool IsExemptFromTotal { get; init; }
@@ -43,8 +38,7 @@ public sealed record ServedPool(string Pool, int Slots, IReadOnlyList<HandlerOff
 /// <param name="Pools">The pools that the worker serves.</param>
 /// <param name="Capabilities">The capabilities that the worker has, which tasks can require or prefer.</param>
 /// <param name="Tokens">The tokens of the attempts that the worker was assigned and hasn't been released from.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkerHello(
+internal sealed record WorkerHello(
     string Id, IReadOnlyList<ServedPool> Pools, IReadOnlyList<string> Capabilities, IReadOnlyList<string> Tokens)
     : WorkerInput
 {
@@ -59,59 +53,46 @@ public sealed record WorkerHello(
 }
 
 /// <summary>A worker's reply to a ping.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkerHeartbeat : WorkerInput;
+internal sealed record WorkerHeartbeat : WorkerInput;
 
 /// <summary>The worker is shutting down, and wants no new tasks.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkerDrains : WorkerInput;
+internal sealed record WorkerDrains : WorkerInput;
 
 /// <summary>The worker's connection has ended.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkerGone : WorkerInput;
+internal sealed record WorkerGone : WorkerInput;
 
 /// <summary>An event from the host about a worker whose process the host runs itself. It belongs to no connection.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record SupervisorInput(string WorkerId) : WorkerInput;
+internal abstract record SupervisorInput(string WorkerId) : WorkerInput;
 
 /// <summary>The worker must get no new tasks. The worker itself isn't told.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkerRetired(string WorkerId) : SupervisorInput(WorkerId);
+internal sealed record WorkerRetired(string WorkerId) : SupervisorInput(WorkerId);
 
 /// <summary>The worker's process has definitely exited, so its attempts needn't wait for its lease to expire.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WorkerExited(string WorkerId) : SupervisorInput(WorkerId);
+internal sealed record WorkerExited(string WorkerId) : SupervisorInput(WorkerId);
 
 /// <summary>A worker's message about the attempt with the given token.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record AttemptInput(string Token) : WorkerInput;
+internal abstract record AttemptInput(string Token) : WorkerInput;
 
 /// <summary>Reports an attempt's progress.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ProgressInput(string Token, TaskProgress Progress) : AttemptInput(Token);
+internal sealed record ProgressInput(string Token, TaskProgress Progress) : AttemptInput(Token);
 
 /// <summary>Saves a checkpoint, from which a later attempt can continue.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CheckpointInput(string Token, ReadOnlyMemory<byte> Json) : AttemptInput(Token);
+internal sealed record CheckpointInput(string Token, ReadOnlyMemory<byte> Json) : AttemptInput(Token);
 
 /// <summary>Adds an entry to an attempt's log.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogInput(string Token, string Level, string Text) : AttemptInput(Token);
+internal sealed record LogInput(string Token, string Level, string Text) : AttemptInput(Token);
 
 /// <summary>Lets an attempt run for at least the given time from now.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ExtendInput(string Token, TimeSpan Time) : AttemptInput(Token);
+internal sealed record ExtendInput(string Token, TimeSpan Time) : AttemptInput(Token);
 
 /// <summary>
 /// Reports that a worker sent an unacceptable checkpoint, such as one that is too large or contains a secret. The host creates this input.
 /// The attempt is stopped, and finishes with this failure.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BreachInput(string Token, TaskFailure Failure) : AttemptInput(Token);
+internal sealed record BreachInput(string Token, TaskFailure Failure) : AttemptInput(Token);
 
 /// <summary>Reports an attempt's outcome.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ResultInput(string Token, AttemptOutcomeKind Kind, ReadOnlyMemory<byte> Output, TaskFailure Failure)
+internal sealed record ResultInput(string Token, AttemptOutcomeKind Kind, ReadOnlyMemory<byte> Output, TaskFailure Failure)
     : AttemptInput(Token)
 {
     /// <summary>

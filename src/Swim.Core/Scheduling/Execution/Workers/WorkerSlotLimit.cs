@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Execution.Workers;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Enforces a worker's <c>TotalSlots</c>, its limit across all of its pools. Running attempts and unspent credits (slots promised to

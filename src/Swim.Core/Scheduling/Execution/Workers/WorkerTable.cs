@@ -1,9 +1,7 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Execution.Workers;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Manages the workers that are connected to this node, on behalf of <c>SchedulerCore</c>. It accepts their connections, pings them,

@@ -1,8 +1,7 @@
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>The result of <see cref="TaskAdmission"/> or of one of its checks: the attempt may continue, must wait, or must fail.</summary>
 /// <param name="Reason">What the attempt waits for, or <see cref="HoldReason.None"/>.</param>

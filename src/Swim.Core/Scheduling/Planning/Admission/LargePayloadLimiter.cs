@@ -1,9 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Limits the total size of the large arguments and results in one planner's running attempts. The planner, the executor and the streams

@@ -1,12 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Lets only one workflow at a time start tasks while an owner's memory is nearly full. That workflow, called the leader, is the oldest one

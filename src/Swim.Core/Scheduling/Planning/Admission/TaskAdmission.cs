@@ -1,18 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Consensus;
-using Swim.Core.Planning.Holds;
-using Swim.Core.Planning.Majority;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Decides whether a ready task may start, and otherwise returns the <see cref="HoldReason"/>. It never parks a task: the caller passes the

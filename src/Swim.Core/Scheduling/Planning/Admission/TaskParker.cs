@@ -1,13 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Planning.Control;
-using Swim.Core.Planning.Majority;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Parks a ready task that may not start. For each <see cref="HoldReason"/>, it releases what the task must not keep meanwhile, and puts

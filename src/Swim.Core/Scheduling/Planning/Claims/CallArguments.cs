@@ -1,14 +1,10 @@
 using System.Text;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The JSON arguments of an attempt with all references resolved, or the reason why they can't be resolved. A secret appears as its name

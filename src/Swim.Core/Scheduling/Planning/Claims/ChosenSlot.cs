@@ -1,7 +1,6 @@
-using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>The slot that was chosen for an attempt, and the task's preferred node at that time, if it has one.</summary>
 internal readonly record struct ChosenSlot(SlotSource Source, NodeId? Home)

@@ -1,16 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Methods;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Takes a ready task through its limits and the ready queue, and then claims it: it stores which node runs the attempt, and sends that

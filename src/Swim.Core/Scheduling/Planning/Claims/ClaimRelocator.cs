@@ -1,17 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Planning.Holds;
-using Swim.Core.Planning.Limits;
-using Swim.Core.Planning.Queue;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Keys;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Handles the heartbeats of attempts that run on workers. A worker can reconnect to another node while its attempts keep running, so this

@@ -1,16 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Planning.Majority;
-using Swim.Core.Planning.Queue;
-using Swim.Core.Planning.WorkStealing;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Monitors the claimed attempts of the workflows that this node plans. It records heartbeats, resends dispatches and stop requests that go
@@ -113,7 +107,7 @@ internal sealed class ClaimTracker(
 
     // An attempt under a majority lease stops by itself when the lease isn't renewed, so the planner needn't wait longer than that.
     private TimeSpan TimeoutOf(TrackedClaim claim) =>
-        claim is { Ballot: not null, MayRunAgain: true } ? turn.Settings.Lease : turn.Settings.AnswerPatience;
+        claim is { Ballot: not null, MayRunAgain: true } ? turn.Settings.Lease : turn.Settings.AnswerTimeout;
 
     /// <summary>
     /// Marks an attempt that its executor didn't start, so that it gets another slot. The message is ignored if the attempt has been seen

@@ -1,16 +1,11 @@
 using System.Text;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Sagas;
-using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Builds the <c>Dispatch</c> message that tells an executor to start a claimed attempt. The message has everything that the executor

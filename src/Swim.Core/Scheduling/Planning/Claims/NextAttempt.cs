@@ -1,8 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Planning.Queue;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>An attempt that the planner wants to start, and has not claimed yet.</summary>
 internal readonly record struct NextAttempt(WorkflowCells Cells, TaskDefinition Task, int Generation, int Number)

@@ -1,17 +1,13 @@
-using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Passes the submitter's W3C trace context to built-in tools: as headers for HTTP requests, and as the environment variables that
 /// OpenTelemetry reads for programs. The context is added to the task's arguments, so an executor of any version passes it on.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ToolTrace
+internal static class ToolTrace
 {
     // The HTTP tool rejects more headers than this.
     private const int HeadersMax = 64;

@@ -1,10 +1,8 @@
-using Swim.Core.Cells.Journals;
-using Swim.Core.Planning.Health;
-using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.State;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The planner's in-memory state for one claimed attempt, in addition to its stored status. <c>ClaimTracker</c> uses it to decide when to

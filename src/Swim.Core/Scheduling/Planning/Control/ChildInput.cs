@@ -1,13 +1,9 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Planning.Control;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The input with which a child workflow starts. It is evaluated from the <c>replicas</c>, <c>input</c>, <c>matrix</c> or <c>foreach</c>

@@ -1,14 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
-using Swim.Core.Planning.Methods;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Control;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Keeps a child workflow consistent with the task that runs it: the child is stopped when the task is stopped, and the task finishes when

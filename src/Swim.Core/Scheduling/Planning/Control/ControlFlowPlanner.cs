@@ -1,16 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Planning.Holds;
-using Swim.Core.Planning.Sagas;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 
-namespace Swim.Core.Planning.Control;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The part of the planner that handles control flow: <c>when</c> conditions, control tasks (child workflows and waits, which need no

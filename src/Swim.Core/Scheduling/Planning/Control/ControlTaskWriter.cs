@@ -1,15 +1,10 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Control;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Writes the statuses of control tasks, which run a child workflow or a wait and need no executor. If a merge changes the child or event

@@ -1,7 +1,6 @@
-using Swim.Core.Runs.Control;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Control;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Computes the combinations of a <c>matrix</c> loop: the Cartesian product of its lists (axes), without the combinations that match an

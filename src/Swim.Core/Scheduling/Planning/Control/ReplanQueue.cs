@@ -1,9 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Control;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Schedules a workflow or task to be planned again although none of its cells has changed, for example at a timeout or when the turn's

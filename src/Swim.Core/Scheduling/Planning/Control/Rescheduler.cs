@@ -1,13 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Control;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Changes the time at which a delayed or retrying task is due, by rewriting its status. The new status wins over the old one because its

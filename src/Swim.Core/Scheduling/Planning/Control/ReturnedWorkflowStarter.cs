@@ -1,15 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Planning.Holds;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 
-namespace Swim.Core.Planning.Control;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Validates a workflow that a handler has returned as its result, and starts it as a child. From then on, the handler's task behaves like

@@ -1,14 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions;
 
-namespace Swim.Core.Planning.Control;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Keeps an approval from starting under the name of another approval of the run, because one signal would answer both. It covers what

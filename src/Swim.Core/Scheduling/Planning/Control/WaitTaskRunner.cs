@@ -1,16 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
-using Swim.Core.Planning.Holds;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Planning.Control;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Runs <see cref="ControlTools.Wait"/> tasks, which wait for a delay or an event (signal). A wait uses no slot: it costs only its status,

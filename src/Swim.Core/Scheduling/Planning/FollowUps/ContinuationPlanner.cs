@@ -1,13 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
-using Swim.Core.Planning.Control;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Packs;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.FollowUps;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Starts or stops continuations, which are workflows that wait for another workflow (their parent) to finish. A continuation is in its

@@ -1,18 +1,11 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Claims;
-using Swim.Core.Planning.Control;
-using Swim.Core.Planning.Holds;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Planning.FollowUps;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Reports a workflow's final failure by submitting a job for its failure handler. That job is in the same bucket, and is written in the

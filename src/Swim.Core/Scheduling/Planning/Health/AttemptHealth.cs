@@ -1,14 +1,12 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
 
-namespace Swim.Core.Planning.Health;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// What an attempt's outcome indicates about the health of the service that its tool calls. Circuit breakers, adaptive limits and learned
 /// routing use it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum AttemptHealth : byte
+internal enum AttemptHealth : byte
 {
     /// <summary>
     /// The outcome indicates nothing: the attempt was lost, stopped or snoozed, or its error is permanent. If permanent errors counted,

@@ -2,7 +2,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Health;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// A circuit breaker. It opens after consecutive failures, blocks attempts for a pause, and is then half-open: it allows one attempt at a

@@ -1,8 +1,7 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Replication;
 
-namespace Swim.Core.Planning.Health;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Holds one planner's circuit breakers and the tasks that they block. After a pause, an open breaker lets one task through, called the

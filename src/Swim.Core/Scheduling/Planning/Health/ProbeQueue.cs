@@ -1,6 +1,4 @@
-using Swim.Core.Planning.Queue;
-
-namespace Swim.Core.Planning.Health;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The tasks that one circuit breaker is blocking, and the choice of its next probe, the one task that is let through to test the service.

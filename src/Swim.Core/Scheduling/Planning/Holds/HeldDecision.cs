@@ -1,7 +1,6 @@
-using Swim.Core.Consensus.Checks;
-using Swim.Core.Planning.Queue;
+using Swim.Core.Replication;
 
-namespace Swim.Core.Planning.Holds;
+namespace Swim.Core.Scheduling;
 
 /// <summary>The kinds of irreversible decision that wait for a quorum check.</summary>
 internal enum DecisionKind

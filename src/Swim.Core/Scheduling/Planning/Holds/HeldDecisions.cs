@@ -1,14 +1,10 @@
-using Swim.Core.Cells;
-using Swim.Core.Consensus.Checks;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Holds;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Holds back irreversible decisions until a quorum check has passed, so that a minority can't overrule the majority. A caller asks each

@@ -1,8 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Planning.Holds;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The stored failure of a task's last attempt, whose FAILED status waits for a quorum check. The task gets no further attempt, but

@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Holds;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Keeps a workflow that has succeeded on the majority's side from resuming. A minority may have taken another branch, or have a result

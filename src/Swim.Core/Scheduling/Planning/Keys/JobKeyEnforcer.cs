@@ -1,12 +1,9 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Control;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Keys;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Enforces the rules of reusable job keys: it stops each workflow that a later call with the same key has cancelled or superseded. A call

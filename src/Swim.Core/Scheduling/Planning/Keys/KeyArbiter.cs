@@ -1,10 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Holds;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Gives a user's key to one of the workflows that were submitted with it. Such a workflow is stored as a proposal, and doesn't start
@@ -114,7 +114,7 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
         return 2 * owners.Count(turn.Placement.CanWrite) > owners.Length && !cannotCatchUp;
     }
 
-    private bool IsOverdue(HeldDecision decision) => turn.Now.Since(decision.SinceTicks) >= turn.Settings.AnswerPatience;
+    private bool IsOverdue(HeldDecision decision) => turn.Now.Since(decision.SinceTicks) >= turn.Settings.AnswerTimeout;
 
     private void Give(WorkflowCells holder, bool isConfirmed)
     {

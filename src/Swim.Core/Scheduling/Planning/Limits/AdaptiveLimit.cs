@@ -1,6 +1,4 @@
-using Swim.Core.Planning.Health;
-
-namespace Swim.Core.Planning.Limits;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// A concurrency limit that adapts by additive increase and multiplicative decrease (AIMD), like TCP's congestion window. It grows with

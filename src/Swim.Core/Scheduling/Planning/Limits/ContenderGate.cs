@@ -1,7 +1,7 @@
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Limits;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Selects the few tasks of a backlog that may contend for a combination of limits that includes a rate limit. Such a task gives its

@@ -1,6 +1,4 @@
-using Swim.Core.Planning.Queue;
-
-namespace Swim.Core.Planning.Limits;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// A <see cref="FairQueue{TItem, TLine}"/> whose lines (queues for one key) don't compete with each other. Limits use it, with one line for

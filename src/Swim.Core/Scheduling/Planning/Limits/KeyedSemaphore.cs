@@ -1,7 +1,6 @@
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Planning.Limits;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// A non-blocking counting semaphore for each key, called a line. It admits a limited number of items per line, and queues the others by

@@ -1,13 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Health;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Limits;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The planner's side of concurrency and rate limits. It keeps a ready task out of the ready queue until the task has passed, in this

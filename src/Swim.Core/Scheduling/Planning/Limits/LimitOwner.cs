@@ -1,12 +1,11 @@
 using System.Runtime.CompilerServices;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
-using Swim.Core.Planning.Limits.RateStarts;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Limits;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The owner's side of concurrency and rate limits: it grants the permits of the limits that hash to this node. A permit is a lease, which

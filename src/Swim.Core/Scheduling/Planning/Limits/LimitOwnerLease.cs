@@ -1,7 +1,7 @@
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Replication;
 
-namespace Swim.Core.Planning.Limits;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Determines when this node may start to grant the permits of a limit that it owns. A previous owner's permits stay valid for one lease,
@@ -14,8 +14,8 @@ internal sealed class LimitOwnerLease(TurnContext turn)
     private static readonly TimeSpan StallThreshold = TimeSpan.FromSeconds(2);
 
     // The views of the cluster from the last lease period, each with the time at which the permits granted under it have expired.
-    private readonly Queue<(Placement Placement, long UntilTicks)> _previousPlacements = [];
-    private Placement? _placement;
+    private readonly Queue<(PlacementView Placement, long UntilTicks)> _previousPlacements = [];
+    private PlacementView? _placement;
 
     // The time of the last update. A long gap since then means that this node has stalled.
     private long _lastTicks;

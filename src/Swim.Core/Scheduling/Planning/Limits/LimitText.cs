@@ -1,7 +1,7 @@
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Limits;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Builds the text that users see about concurrency and rate limits: which tasks hold a limit, and why a limit cancelled a task.

@@ -3,7 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Limits;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The in-memory state of one concurrency or rate limit on the node that owns it: the attempts that hold its permits, and those that wait.

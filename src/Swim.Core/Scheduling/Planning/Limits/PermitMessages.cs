@@ -1,31 +1,25 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
-using Swim.Core.Ownership;
-using Swim.Core.Planning.Health;
-using Swim.Core.Planning.Queue;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Limits;
+namespace Swim.Core.Scheduling;
 
 /// <summary>Identifies a concurrency or rate limit in the whole cluster. The period is zero for a concurrency key.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LimitKey(string Namespace, string Name, TimeSpan Period)
+internal sealed record LimitKey(string Namespace, string Name, TimeSpan Period)
 {
     /// <summary>Returns the node that grants the limit's permits, which is the planner of the bucket that its name hashes to.</summary>
-    public NodeId OwnerIn(Placement placement) => placement.PlannerOf(Buckets.BucketOf(StableHash.Of(Name, StableHash.Of(Namespace))));
+    public NodeId OwnerIn(PlacementView placement) => placement.PlannerOf(Buckets.BucketOf(StableHash.Of(Name, StableHash.Of(Namespace))));
 }
 
 /// <summary>Identifies a request for a permit.</summary>
 /// <param name="Key">The limit.</param>
 /// <param name="Attempt">The attempt that needs the permit. Its token is 0, because it may not have been claimed yet.</param>
 /// <param name="Ticket">A number that increases with each request of a planner, also across its restarts.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct PermitId(LimitKey Key, AttemptId Attempt, ulong Ticket);
+internal readonly record struct PermitId(LimitKey Key, AttemptId Attempt, ulong Ticket);
 
 /// <summary>The state of a permit, as its planner reports it to the limit's owner.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum PermitStep : byte
+internal enum PermitStep : byte
 {
     /// <summary>The attempt hasn't started. This requests a permit, or renews one that was granted.</summary>
     Want = 0,
@@ -38,8 +32,7 @@ public enum PermitStep : byte
 }
 
 /// <summary>The decision of a limit's owner on a request for a permit.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum PermitVerdict : byte
+internal enum PermitVerdict : byte
 {
     /// <summary>The request is queued.</summary>
     Waiting = 0,
@@ -66,8 +59,7 @@ public enum PermitVerdict : byte
 /// <param name="Submitted">The timestamp at which the workflow was submitted.</param>
 /// <param name="Task">The task's name, for messages.</param>
 /// <param name="Left">How much longer a started attempt counts against a rate limit.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PermitAsk(
+internal sealed record PermitAsk(
     PermitId Id, PermitStep Step, int Max = 1, OnLimit OnLimit = default, Precedence Precedence = default, ulong Submitted = 0,
     string Task = "", TimeSpan Left = default)
 {
@@ -88,14 +80,12 @@ public sealed record PermitAsk(
 /// The send time of the latest request that the owner has received. The planner counts the lease from this time.
 /// </param>
 /// <param name="Why">A sentence for users that says which tasks are blocking the request.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PermitAnswer(PermitId Id, PermitVerdict Verdict, long AskedTicks, string Why);
+internal sealed record PermitAnswer(PermitId Id, PermitVerdict Verdict, long AskedTicks, string Why);
 
 /// <summary>
 /// A batch of permit requests from a planner to the owner of their limits. <c>SentTicks</c> is the time on the planner's monotonic clock.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PermitAsks(long SentTicks, IReadOnlyList<PermitAsk> Asks) : PeerMessage
+internal sealed record PermitAsks(long SentTicks, IReadOnlyList<PermitAsk> Asks) : PeerMessage
 {
     /// <summary>The maximum number of requests or replies in one message.</summary>
     public const int CountMax = 512;
@@ -105,8 +95,7 @@ public sealed record PermitAsks(long SentTicks, IReadOnlyList<PermitAsk> Asks) :
 }
 
 /// <summary>A batch of replies from the owner of limits to a planner.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PermitAnswers(IReadOnlyList<PermitAnswer> Answers) : PeerMessage
+internal sealed record PermitAnswers(IReadOnlyList<PermitAnswer> Answers) : PeerMessage
 {
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;

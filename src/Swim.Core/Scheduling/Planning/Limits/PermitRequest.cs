@@ -1,11 +1,9 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Health;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Limits;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Tracks one attempt's way through the concurrency and rate limits of its task, from its first request for a permit until the attempt

@@ -1,10 +1,9 @@
-using Swim.Core.Ownership;
-using Swim.Core.Planning.Limits.RateStarts;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Limits;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Holds the permits that a planner has requested, and sends its messages to the limits' owners. Each request is repeated every second.
@@ -37,7 +36,7 @@ internal sealed class PermitTable(TurnContext turn)
     // The releases since the last periodic repeat, each of which is sent once more.
     private readonly List<PermitAsk> _released = [];
     private readonly PriorityQueue<ulong, long> _renewals = new();
-    private Placement? _checkedPlacement;
+    private PlacementView? _checkedPlacement;
     private ulong _lastTicket;
     private long _nextRepeatTicks;
 

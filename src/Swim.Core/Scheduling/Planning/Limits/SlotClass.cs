@@ -1,7 +1,6 @@
-using Swim.Core.Planning.Queue;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Limits;
+namespace Swim.Core.Scheduling;
 
 /// <summary>Identifies the tasks that compete for the same slots with the same priority.</summary>
 /// <param name="Need">The tool and capabilities that the tasks need.</param>

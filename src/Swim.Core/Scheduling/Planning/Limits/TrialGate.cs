@@ -1,12 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Limits;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Lets only one task in the cluster at a time run on trial. A task needs a trial if it is suspected of crashing its process (see

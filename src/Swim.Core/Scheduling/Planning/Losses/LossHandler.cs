@@ -1,15 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Planning.Claims;
-using Swim.Core.Planning.Holds;
-using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Handles the attempts for which no outcome can be expected. It records each loss, and then fails the task or allows another attempt, by

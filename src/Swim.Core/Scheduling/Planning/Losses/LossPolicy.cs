@@ -1,8 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Defines the error codes for attempts that were lost or interrupted, and the planner's rules for them: when a task may be preempted

@@ -1,7 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Planning;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Evaluates a task's lost attempts, to find out whether the task is crashing its process. A crash loses all attempts in the process, so a

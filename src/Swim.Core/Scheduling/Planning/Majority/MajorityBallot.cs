@@ -1,15 +1,15 @@
 using Swim.Core.Contract;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Planning.Majority;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Counts the votes for one attempt's lease in a workflow with <c>consistency: majority</c>. The voters are the workflow's owners at its
 /// submission, and the attempt may run only while it has the lease. The first round acquires the lease, and each later round renews it. A
 /// round is won when most of the counted voters have granted the lease.
 /// </summary>
-internal sealed class MajorityBallot(AttemptId attempt, IReadOnlyList<NodeId> voters, Placement placement)
+internal sealed class MajorityBallot(AttemptId attempt, IReadOnlyList<NodeId> voters, PlacementView placement)
 {
     private readonly SortedSet<NodeId> _granted = [];
     private readonly SortedDictionary<NodeId, (LeaseVote Vote, long Ticks)> _rejected = [];
@@ -45,11 +45,11 @@ internal sealed class MajorityBallot(AttemptId attempt, IReadOnlyList<NodeId> vo
     public static int NeededOf(int counted) => (counted / 2) + 1;
 
     /// <summary>Returns the voters that haven't left the cluster.</summary>
-    public static NodeId[] CountedOf(IReadOnlyList<NodeId> voters, Placement placement) =>
+    public static NodeId[] CountedOf(IReadOnlyList<NodeId> voters, PlacementView placement) =>
         [.. voters.Where(voter => !placement.HasLeft(voter))];
 
     /// <summary>Begins a new round, and discards the earlier votes.</summary>
-    public void Begin(ulong round, Placement placement, long ticks)
+    public void Begin(ulong round, PlacementView placement, long ticks)
     {
         (Round, RequestedTicks) = (round, ticks);
         Counted = CountedOf(voters, placement);
@@ -61,7 +61,7 @@ internal sealed class MajorityBallot(AttemptId attempt, IReadOnlyList<NodeId> vo
     /// Creates the request to send to each voter in <see cref="Counted"/>. <c>ended</c> has the tokens of earlier attempts that are known
     /// to have stopped.
     /// </summary>
-    public AskedLease CreateRequest(Placement placement, IReadOnlyList<ulong> ended) =>
+    public AskedLease CreateRequest(PlacementView placement, IReadOnlyList<ulong> ended) =>
         // `CountingOf` is a hash of the voters that `CountedOf` returns.
         new(attempt, ended, voters, MajorityVoter.CountingOf(placement, voters));
 

@@ -1,14 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Planning.Claims;
-using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
-using Swim.Core.Runs;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Majority;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The planner's side of claims in workflows with <c>consistency: majority</c>, whose attempts must not overlap even during a partition. An

@@ -1,9 +1,8 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning.Claims;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 
-namespace Swim.Core.Planning.Majority;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Renews the leases of running attempts with <c>consistency: majority</c>, four times per lease. Each round sends one request to each

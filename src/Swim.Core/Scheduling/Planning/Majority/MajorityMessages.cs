@@ -1,8 +1,7 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Planning.Majority;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// A planner's request to one voter for the leases of attempts with <c>consistency: majority</c>. It covers new claims, or renews those of
@@ -12,8 +11,7 @@ namespace Swim.Core.Planning.Majority;
 /// A timestamp that the planner takes before it sends the request. The executor counts its lease from this time.
 /// </param>
 /// <param name="Leases">The requested leases, at most <see cref="LeasesMax"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MajorityAsk(ulong Round, IReadOnlyList<AskedLease> Leases) : PeerMessage
+internal sealed record MajorityAsk(ulong Round, IReadOnlyList<AskedLease> Leases) : PeerMessage
 {
     /// <summary>The maximum number of leases in one message.</summary>
     public const int LeasesMax = 512;
@@ -24,28 +22,24 @@ public sealed record MajorityAsk(ulong Round, IReadOnlyList<AskedLease> Leases) 
 /// <param name="Ended">The tokens of the task's earlier claims that the planner knows no executor is running or will ever run.</param>
 /// <param name="Voters">The workflow's voters in ascending order, as stored in its definition.</param>
 /// <param name="Counting">A hash of the voters that the planner counts (see <see cref="MajorityVoter.CountingOf"/>).</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AskedLease(AttemptId Attempt, IReadOnlyList<ulong> Ended, IReadOnlyList<NodeId> Voters, ulong Counting)
+internal sealed record AskedLease(AttemptId Attempt, IReadOnlyList<ulong> Ended, IReadOnlyList<NodeId> Voters, ulong Counting)
 {
     /// <summary>The maximum number of tokens in <see cref="Ended"/>.</summary>
     public const int EndedMax = 8;
 }
 
 /// <summary>A voter's reply to a <see cref="MajorityAsk"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MajorityVotes(ulong Round, IReadOnlyList<LeaseVote> Votes) : PeerMessage;
+internal sealed record MajorityVotes(ulong Round, IReadOnlyList<LeaseVote> Votes) : PeerMessage;
 
 /// <summary>A voter's decision on one lease.</summary>
 /// <param name="Attempt">The attempt for which the lease was requested.</param>
 /// <param name="Verdict">Whether the lease was granted, or the reason why it wasn't.</param>
 /// <param name="Holder">The token that holds the lease if the verdict is <see cref="VoteVerdict.Held"/>, and otherwise 0.</param>
 /// <param name="RemainingMs">How many more milliseconds the reason for a rejection applies, or 0 if that is unknown.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LeaseVote(AttemptId Attempt, VoteVerdict Verdict, ulong Holder, long RemainingMs);
+internal readonly record struct LeaseVote(AttemptId Attempt, VoteVerdict Verdict, ulong Holder, long RemainingMs);
 
 /// <summary>A voter's decision on a request for a lease. Every value except <c>Granted</c> is a rejection.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum VoteVerdict : byte
+internal enum VoteVerdict : byte
 {
     /// <summary>The lease is granted. For one lease period from now, the voter rejects other claims on the task.</summary>
     Granted = 1,
@@ -81,8 +75,7 @@ public enum VoteVerdict : byte
 /// The new expiry time by the executor's wall clock. The allowance for clock skew has already been subtracted.
 /// </param>
 /// <param name="Attempts">The attempts whose leases were renewed.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LeaseExtended(long UntilUnixMs, IReadOnlyList<AttemptId> Attempts) : PeerMessage
+internal sealed record LeaseExtended(long UntilUnixMs, IReadOnlyList<AttemptId> Attempts) : PeerMessage
 {
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;

@@ -1,9 +1,9 @@
 using System.Globalization;
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.State;
 
-namespace Swim.Core.Planning.Majority;
+namespace Swim.Core.Scheduling;
 
 /// <summary>Builds the text that tells a user why a task with <c>consistency: majority</c> is still waiting for its votes.</summary>
 internal static class MajorityText

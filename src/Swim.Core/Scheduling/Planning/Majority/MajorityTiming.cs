@@ -1,6 +1,6 @@
-using Swim.Core.Clocks;
+using Swim.Core.State;
 
-namespace Swim.Core.Planning.Majority;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The timing rules for the leases of attempts with <c>consistency: majority</c>. A voter counts a full lease from the arrival of the

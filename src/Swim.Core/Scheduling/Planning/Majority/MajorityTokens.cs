@@ -1,7 +1,7 @@
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Planning.Majority;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Creates fencing tokens that differ between planners. Voters tell claims apart by their tokens, but two planners' clocks can produce the

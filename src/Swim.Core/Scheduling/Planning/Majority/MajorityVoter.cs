@@ -1,13 +1,12 @@
 using System.Buffers.Binary;
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Membership;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Majority;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The voter's side of claims with <c>consistency: majority</c>. For one lease after granting a token, it rejects every other token for the
@@ -42,7 +41,7 @@ internal sealed class MajorityVoter(TurnContext turn, CellStore store, ClockMoni
     private long _nextSweepTicks;
 
     /// <summary>Returns a hash of the voters that count, which are all that haven't left the cluster.</summary>
-    public static ulong CountingOf(Placement placement, IReadOnlyList<NodeId> voters) =>
+    public static ulong CountingOf(PlacementView placement, IReadOnlyList<NodeId> voters) =>
         HashOf(MajorityBallot.CountedOf(voters, placement));
 
     private static ulong HashOf(IEnumerable<NodeId> counted)

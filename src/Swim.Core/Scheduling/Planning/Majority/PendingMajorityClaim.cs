@@ -1,8 +1,7 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Planning.Majority;
+namespace Swim.Core.Scheduling;
 
 /// <summary>The progress of a claim that needs the votes of a majority.</summary>
 internal enum MajorityPhase

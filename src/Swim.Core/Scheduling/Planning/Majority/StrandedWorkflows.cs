@@ -1,9 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Ownership;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Majority;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Decides whether a workflow with <c>consistency: majority</c> is stranded, which means that too few of its voters are still members to
@@ -12,14 +12,14 @@ namespace Swim.Core.Planning.Majority;
 internal static class StrandedWorkflows
 {
     /// <summary>Returns true if the workflow has voters, and they can't form a majority.</summary>
-    public static bool IsStranded(WorkflowCells cells, Placement placement) =>
+    public static bool IsStranded(WorkflowCells cells, PlacementView placement) =>
         cells.PeekSubmission() is { Voters: [_, ..] voters } && !CanFormMajority(MajorityBallot.CountedOf(voters, placement), placement);
 
     /// <summary>
     /// Returns true if the workflow is unfinished, and its voters can form a majority with <paramref name="member"/> but not without it.
     /// Other members that are leaving count as having left.
     /// </summary>
-    public static bool DependsOn(WorkflowCells cells, NodeId member, Placement placement)
+    public static bool DependsOn(WorkflowCells cells, NodeId member, PlacementView placement)
     {
         if (cells.PeekSubmission() is not { Voters: [_, ..] voters } || !voters.Contains(member)) return false;
         NodeId[] others =
@@ -30,6 +30,6 @@ internal static class StrandedWorkflows
     }
 
     // A voter whose record has been forgotten still counts toward the size of the majority, but never votes.
-    private static bool CanFormMajority(NodeId[] counted, Placement placement) =>
+    private static bool CanFormMajority(NodeId[] counted, PlacementView placement) =>
         counted.Count(voter => placement.Find(voter) is not null) >= MajorityBallot.NeededOf(counted.Length);
 }

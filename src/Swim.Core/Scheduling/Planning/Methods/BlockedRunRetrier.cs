@@ -1,13 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
-using Swim.Core.Planning.Control;
-using Swim.Core.Planning.WorkStealing;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Methods;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Retries blocked runs of workflow methods before their backoff has elapsed. A run is blocked when its last attempt to run the method's

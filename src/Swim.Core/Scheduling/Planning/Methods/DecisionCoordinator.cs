@@ -1,16 +1,10 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
-using Swim.Core.Consensus;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Planning.Claims;
-using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Methods;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Builds the request for each attempt of a workflow method, and appends the method's response to its journal. Such an exchange is a

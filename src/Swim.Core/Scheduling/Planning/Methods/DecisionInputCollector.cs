@@ -1,17 +1,10 @@
 using System.Text;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Planning.Methods;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Collects the inputs for a workflow method's next decision: the step outcomes, events, expired timers and cancellation that the method

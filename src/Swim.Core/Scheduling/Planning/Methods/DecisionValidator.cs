@@ -1,14 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Planning.Control;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 
-namespace Swim.Core.Planning.Methods;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Validates the commands that a workflow method returns in one decision, before they are appended to its journal. It also builds the

@@ -1,15 +1,10 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
-using Swim.Core.Consensus;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Planning.Control;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Packs;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Keys;
+using Swim.Core.Replication;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Methods;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Implements continue-as-new: it hands a workflow method's run over to its successor, once the decision to continue is committed. It

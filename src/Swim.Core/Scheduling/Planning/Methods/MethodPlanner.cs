@@ -1,17 +1,10 @@
-using Swim.Core.Cells;
-using Swim.Core.Consensus;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Crdt;
-using Swim.Core.Planning.Control;
-using Swim.Core.Planning.Methods.Messages;
-using Swim.Core.Planning.WorkStealing;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Methods;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The part of the planner that runs workflow methods, which are workflows written as code. Each time that a worker runs the code, it makes

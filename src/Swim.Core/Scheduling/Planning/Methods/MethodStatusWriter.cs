@@ -1,13 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Methods;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Writes the status of the task that runs a workflow method. The method alternates between waiting for inputs and making a decision, which

@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
-using Swim.Core.Planning.Control;
 using Swim.Core.Replication;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Methods;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Enforces the deadlines of the requests that wait for a workflow method. An expired request is withheld from the method at once. Its

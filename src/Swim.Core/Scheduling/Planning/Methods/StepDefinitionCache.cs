@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Planning.Control;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Methods;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Builds the definitions of the child workflows that a workflow method's calls start. Most calls repeat a few small documents, so those

@@ -1,11 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Queue;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Counts the tasks of this planner's workflows that haven't started, whether or not they are ready, and rejects submissions while there

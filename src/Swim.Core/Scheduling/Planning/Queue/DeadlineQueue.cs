@@ -1,8 +1,8 @@
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.State;
 
-namespace Swim.Core.Planning.Queue;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// A timer queue with at most one deadline for each task. The planner uses it for retry delays, timeouts and replanning. Deadlines stand

@@ -1,11 +1,8 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
-using Swim.Core.Pools;
-using Swim.Core.Runs.Control;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Planning.Queue;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Completes the key of a declared limit with the value of a task's argument or header. The result equals the key that the .NET client

@@ -1,9 +1,8 @@
-using Swim.Core.Ownership;
-using Swim.Core.Pools;
+using Swim.Core.Placement;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Queue;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// A planner's view of the limits that the cluster's workers declare for their handlers. It is derived from the workers' catalogs.
@@ -16,7 +15,7 @@ internal sealed class DeclaredLimitTable(TurnContext turn)
 
     private Dictionary<string, Entry> _byTool = [];
     private PoolDirectory? _directory;
-    private Placement? _placement;
+    private PlacementView? _placement;
     private long _recountedTicks = long.MinValue;
 
     /// <summary>True while other planners may not yet have counted their running attempts against a new concurrency limit.</summary>

@@ -1,8 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Pools;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Queue;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// What the connected workers declare for one handler, as far as it applies to a task. During a deployment, there can be several

@@ -1,6 +1,6 @@
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Queue;
+namespace Swim.Core.Scheduling;
 
 /// <content>
 /// This part has the queue's data structures. A line has one lane for each combination of original priority and fairness key. A lane is

@@ -1,7 +1,7 @@
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Queue;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// A priority queue with aging and weighted fairness, ordered by <see cref="QueueOrder"/>. Adding and removing take logarithmic time. The

@@ -1,7 +1,7 @@
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Queue;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Decides which fairness key is served next, by self-clocked fair queueing (Golestani 1994). Each key has a virtual time, and the key with

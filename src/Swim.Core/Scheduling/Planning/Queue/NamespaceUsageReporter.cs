@@ -1,9 +1,9 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.State;
 
-namespace Swim.Core.Planning.Queue;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Counts this planner's open workflows and queued tasks in each namespace. For a namespace with limits, it reports the counts to the node

@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 
-namespace Swim.Core.Planning.Queue;
+namespace Swim.Core.Scheduling;
 
 /// <summary>Holds the ready tasks of paused pools and handlers, and releases them one by one, in the order of the ready queue.</summary>
 internal sealed class PausedTaskQueue(TimeSpan aging)

@@ -1,6 +1,6 @@
-using Swim.Core.Cells;
+using Swim.Core.State;
 
-namespace Swim.Core.Planning.Queue;
+namespace Swim.Core.Scheduling;
 
 /// <summary>Counts the ready tasks that wait for a worker's slot, by pool. They are the tasks that more workers would start.</summary>
 internal static class PoolQueueLengths

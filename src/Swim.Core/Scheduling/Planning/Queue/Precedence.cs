@@ -1,16 +1,14 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Queue;
+namespace Swim.Core.Scheduling;
 
 /// <summary>The values that determine a task's position in any queue.</summary>
 /// <param name="Priority">The task's priority.</param>
 /// <param name="SinceMs">The wall-clock time since which the task has been ready.</param>
 /// <param name="Key">A hash of the task's fairness key, or 0 if it has none.</param>
 /// <param name="Weight">The weight of the fairness key.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Precedence(Priority Priority, long SinceMs, ulong Key = 0, int Weight = 1)
+internal readonly record struct Precedence(Priority Priority, long SinceMs, ulong Key = 0, int Weight = 1)
 {
     /// <summary>Returns the priority after waiting. It rises by one level for each <paramref name="aging"/> period, up to high.</summary>
     public Priority AgedAt(long nowMs, TimeSpan aging)
@@ -25,8 +23,7 @@ public readonly record struct Precedence(Priority Priority, long SinceMs, ulong 
 /// Tells an executor how many of a planner's tasks are waiting with the same aged priority and fairness key. The time is that of the oldest
 /// task. Executors use bids to order the tasks of all planners.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Bid(Precedence Precedence, int Count)
+internal readonly record struct Bid(Precedence Precedence, int Count)
 {
     /// <summary>The maximum number of bids that a planner sends to an executor.</summary>
     public const int ToldMax = 16;

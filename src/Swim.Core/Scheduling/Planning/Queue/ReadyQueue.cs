@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Queue;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The tasks of a planner that have passed their limits and are waiting only for a slot. Tasks that can use the same slots form one line

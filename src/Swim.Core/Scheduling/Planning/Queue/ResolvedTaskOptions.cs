@@ -1,17 +1,12 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Keys;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Planning.Queue;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
-/// The <see cref="Scheduling"/> options of a ready task and the limits that its handler declares, with the references in their keys
+/// The <see cref="SchedulingSettings"/> options of a ready task and the limits that its handler declares, with the references in their keys
 /// replaced by values. The ready queue, the limits and the circuit breakers use it. If a key can't be resolved, <c>Failure</c> says why.
 /// </summary>
 internal sealed class ResolvedTaskOptions

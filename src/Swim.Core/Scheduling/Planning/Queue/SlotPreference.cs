@@ -1,8 +1,8 @@
-global using SlotQueue = Swim.Core.Planning.Queue.FairQueue<Swim.Core.Planning.Queue.TaskRef, Swim.Core.Planning.Queue.SlotPreference>;
+global using SlotQueue = Swim.Core.Scheduling.FairQueue<Swim.Core.Scheduling.TaskRef, Swim.Core.Scheduling.SlotPreference>;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Queue;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Describes which slots a task may use, and which of them it prefers. Tasks with equal preferences form one line in the ready queue, and

@@ -1,17 +1,11 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.State;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Planning.Sagas;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Records the facts from which the pending compensations (undos) of a saga are derived. A saga is a workflow, or part of one, whose

@@ -1,15 +1,10 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Control;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
-using Swim.Core.Workflows.Control;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Sagas;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The part of the planner that rolls back sagas. Suppose that a workflow charges a card and then fails to ship the order. The charge is an

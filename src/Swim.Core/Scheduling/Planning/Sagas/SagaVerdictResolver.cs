@@ -1,12 +1,9 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Sagas;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Decides whether each nested saga of a top-level workflow is kept or rolled back. A saga is a set of effects, such as charging a card,

@@ -1,9 +1,9 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Sagas;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Limits the memory of the compensations (undos) that this planner has open. Each runs as a child workflow, and a large rollback could

@@ -1,11 +1,10 @@
 using MessagePack;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Wire;
+namespace Swim.Core.Scheduling;
 
 /// <summary>Serializes the messages about running and finished attempts, and about the workers that run them.</summary>
 internal static class AttemptCodec

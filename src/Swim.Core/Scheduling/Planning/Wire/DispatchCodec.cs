@@ -1,10 +1,9 @@
 using MessagePack;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Wire;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Serializes the <c>Dispatch</c> message. It has two inner forms, one for built-in tools and one for workers, and three envelopes that

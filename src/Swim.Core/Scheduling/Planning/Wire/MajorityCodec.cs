@@ -1,10 +1,9 @@
 using MessagePack;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Planning.Wire;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Serializes the messages that acquire and renew the leases of attempts with <c>consistency: majority</c>: requests to voters, their

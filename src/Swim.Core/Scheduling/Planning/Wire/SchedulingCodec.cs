@@ -1,13 +1,10 @@
 using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
-using Swim.Core.Planning.Health;
-using Swim.Core.Planning.Limits;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Wire;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Serializes the messages about slot credits, preemption, and the permits of concurrency and rate limits. Each credit message has a short

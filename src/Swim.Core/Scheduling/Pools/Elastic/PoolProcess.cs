@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Pools.Elastic;
+namespace Swim.Core.Scheduling;
 
 /// <summary>An action that the host must perform on a worker process of an elastic pool.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ProcessAction
+internal enum ProcessAction
 {
     /// <summary>Start the process.</summary>
     Start,
@@ -20,8 +17,7 @@ public enum ProcessAction
 }
 
 /// <summary>The reason why a worker process of an elastic pool has exited.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ExitReason
+internal enum ExitReason
 {
     /// <summary>The process exited by itself, or could not be started.</summary>
     Crashed,

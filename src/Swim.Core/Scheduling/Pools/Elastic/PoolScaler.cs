@@ -1,15 +1,11 @@
-using System.ComponentModel;
-using Swim.Core.Pools.Files;
-
-namespace Swim.Core.Pools.Elastic;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Decides how many worker processes an elastic pool runs. The pool keeps as many as it needed at once within its idle timeout, and grows
 /// when tasks are waiting. Time advances only with each call of <c>Tick</c>, so the time for which the node itself stalled doesn't count
 /// toward the timeouts of its processes.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PoolScaler(PoolSettings pool)
+internal sealed class PoolScaler(PoolSettings pool)
 {
     /// <summary>The time between two calls of <see cref="Tick"/>.</summary>
     public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Pools.Elastic;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The exponential backoff before a program that failed is started again. The delay doubles with each consecutive failure.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RestartPause
+internal sealed class RestartPause
 {
     private static readonly TimeSpan First = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(30);

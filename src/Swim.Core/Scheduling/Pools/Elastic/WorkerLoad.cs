@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Pools.Elastic;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// A worker's health and load as its node sees them, from which <c>PoolScaler</c> sizes an elastic pool. The default value describes a
 /// worker that isn't connected.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct WorkerLoad
+internal readonly record struct WorkerLoad
 {
     /// <summary>True while the worker answers pings.</summary>
     public bool IsHeard { get; init; }

@@ -1,8 +1,6 @@
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Reading;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Pools.Files;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Reads the fields that the configuration files for elastic pools and for MCP servers have in common, such as a program's command and

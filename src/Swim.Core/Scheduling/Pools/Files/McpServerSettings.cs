@@ -1,14 +1,12 @@
 using System.Collections.ObjectModel;
-using System.ComponentModel;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Pools.Files;
+namespace Swim.Core.Scheduling;
 
 /// <summary>The settings of an MCP server whose tools a node offers as tasks. A server has either a program or a URL.</summary>
 /// <param name="Name">The server's key in the configuration file.</param>
 /// <param name="Slots">The number of calls that may run at once.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record McpServerSettings(string Name, int Slots)
+internal sealed record McpServerSettings(string Name, int Slots)
 {
     /// <summary>The name of the pool that the server serves.</summary>
     public string Pool => WorkerTool.McpPrefix + Name;

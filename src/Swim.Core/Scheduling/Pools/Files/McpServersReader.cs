@@ -1,17 +1,13 @@
-using System.ComponentModel;
 using System.Text.RegularExpressions;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Reading;
 
-namespace Swim.Core.Pools.Files;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Reads a configuration file with an <c>mcpServers</c> object into the settings of a node's MCP servers. Other MCP clients read the same
 /// file, so unknown fields are ignored.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class McpServersReader
+internal sealed partial class McpServersReader
 {
     private const int SlotsDefault = 8;
     private const int SlotsMax = 1_000;

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Pools.Files;
+namespace Swim.Core.Scheduling;
 
 /// <summary>The settings of an elastic pool, which consists of worker processes that a node starts and stops as the load changes.</summary>
 /// <param name="Name">The name for logs, metrics and worker IDs. The workers themselves declare which tasks they run.</param>
 /// <param name="Program">The worker's program.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PoolSettings(string Name, ProgramSettings Program)
+internal sealed record PoolSettings(string Name, ProgramSettings Program)
 {
     /// <summary>The number of processes that always run. It is at least 1.</summary>
     public int Min { get; init; } = 1;

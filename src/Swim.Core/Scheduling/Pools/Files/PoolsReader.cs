@@ -1,15 +1,11 @@
-using System.ComponentModel;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Reading;
 
-namespace Swim.Core.Pools.Files;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Reads the configuration file that defines a node's elastic pools, which are worker processes that the node starts and stops.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PoolsReader
+internal sealed class PoolsReader
 {
     private const int ProcessesMax = 1_000;
     private static readonly string[] Fields = ["command", "args", "env", "cwd", "min", "max", "idle_timeout", "start_timeout"];

@@ -1,17 +1,11 @@
 using MessagePack;
 using Swim.Core.Api;
-using Swim.Core.Api.Wire;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Sealing.Rows;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A summary of one archived workflow or tombstone. A history file stores a row for each, so that searches and expiry needn't read the

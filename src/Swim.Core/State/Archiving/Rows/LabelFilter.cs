@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Sealing.Rows;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A Bloom filter of the labels, and of the label names, in one section of a history file. It lets a search by label skip most sections.

@@ -1,10 +1,9 @@
 using MessagePack;
 using Swim.Core.Api;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Sealing.Rows;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Serializes the summary rows of a history file. A row's kind (its namespace, name and state) repeats often, so each section lists its

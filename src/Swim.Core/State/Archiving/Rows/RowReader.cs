@@ -1,10 +1,8 @@
 using MessagePack;
 using Swim.Core.Api;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Sealing.Rows;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Reads the summary rows in one section of a history file, on behalf of a background job. Its members throw

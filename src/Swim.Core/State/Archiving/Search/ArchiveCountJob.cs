@@ -1,10 +1,8 @@
 using Swim.Core.Api;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
-using Swim.Core.Sealing.Rows;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Sealing.Search;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A background I/O job that adds a namespace's archived top-level workflows to the dashboard's overview, by reading the summary rows of

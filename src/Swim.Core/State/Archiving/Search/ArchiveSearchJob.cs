@@ -1,11 +1,8 @@
 using Swim.Core.Api;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Sealing.Rows;
 
-namespace Swim.Core.Sealing.Search;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A background I/O job that finds one page of archived workflows for a list, plus one more workflow to show whether further pages exist.

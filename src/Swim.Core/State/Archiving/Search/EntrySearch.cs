@@ -1,8 +1,7 @@
 using Swim.Core.Api;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 
-namespace Swim.Core.Sealing.Search;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The outcome of searching the archive entries of workflows whose rows have no searchable values, because release 0.6 or an earlier one

@@ -1,12 +1,9 @@
 using Swim.Core.Api;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Packs;
 
-namespace Swim.Core.Sealing.Search;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Serves lists and overviews by combining the workflows in memory with those archived in history files. Both are captured at the same

@@ -1,8 +1,7 @@
 using Swim.Core.Api;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 
-namespace Swim.Core.Sealing.Search;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A background job that does one request's share of a text search: the <c>Candidates</c> from memory, which cover the list up to

@@ -1,4 +1,4 @@
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Determines which archived workflows must be loaded into memory before some cells are merged. Workflows are archived and loaded by their

@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>The location of an archive entry: its bucket, its history file, and its zero-based ordinal in that file.</summary>
 internal readonly record struct ArchiveAddress(int Bucket, HistoryFile File, int Ordinal)

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The archive index of one bucket, which maps prefixes of workflow IDs to locations in history files. It is a sorted set, split into pages

@@ -1,6 +1,6 @@
 using MessagePack;
 
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Loads archive entries (archived workflow trees) synchronously while the log is replayed, when blocking on the disk delays no caller. If

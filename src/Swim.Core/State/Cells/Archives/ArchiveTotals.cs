@@ -1,8 +1,7 @@
 using MessagePack;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The digest, counts and writers of one archive entry (an archived workflow tree), or the sum of these over many entries. A bucket keeps

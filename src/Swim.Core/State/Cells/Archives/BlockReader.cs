@@ -2,9 +2,8 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Compression;
 using MessagePack;
-using Swim.Core.Storage;
 
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Streams the cells of one archive entry (an archived workflow tree) from a large Brotli-compressed block of a history file. It

@@ -3,9 +3,8 @@ using System.Buffers.Binary;
 using System.IO.Compression;
 using MessagePack;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
 
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Writes the blocks of a history file that hold archive entries (archived workflow trees). It encodes, compresses and writes each block

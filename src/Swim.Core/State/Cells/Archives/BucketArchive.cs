@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The archived part of a bucket: the index that locates its archive entries (archived workflow trees) in history files, and the totals of

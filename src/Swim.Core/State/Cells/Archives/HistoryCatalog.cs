@@ -1,4 +1,4 @@
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The catalog of a node's history files, which hold finished workflows that have been archived to disk. It also holds the status flags and

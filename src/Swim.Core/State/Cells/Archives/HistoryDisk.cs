@@ -1,9 +1,7 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using MessagePack;
-using Swim.Core.Storage;
 
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Reads the history files (the compressed files of archived workflows) in a data directory, and caches recently read blocks. Each thread
@@ -11,8 +9,7 @@ namespace Swim.Core.Cells.Packs;
 /// </summary>
 /// <param name="disk">The data directory. Other threads can use its other files at the same time.</param>
 /// <param name="cacheBytes">The maximum size of the cache of decompressed blocks.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HistoryDisk(IDisk disk, long cacheBytes)
+internal sealed class HistoryDisk(IDisk disk, long cacheBytes)
 {
     private readonly Dictionary<(HistoryFile File, int Index), byte[]> _cache = [];
     private readonly Queue<(HistoryFile File, int Index)> _evictionOrder = [];

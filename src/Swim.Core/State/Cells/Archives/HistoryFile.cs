@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Globalization;
 
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The in-memory state of one history file, which is an immutable file of archive entries (archived workflow trees). It tracks which

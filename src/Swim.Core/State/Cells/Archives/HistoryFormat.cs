@@ -2,9 +2,8 @@ using System.Buffers.Binary;
 using System.IO.Compression;
 using MessagePack;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
 
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Reads and writes the container format of a history file, which holds archived workflows: <c>magic, table length, table, blocks, table,

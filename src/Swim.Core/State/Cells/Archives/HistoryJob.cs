@@ -1,14 +1,11 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
-using Swim.Core.Storage;
 
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Identifies a queue of <see cref="HistoryJob"/> instances. The jobs in one lane run in order, and lanes don't wait for each other.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum HistoryLane
+internal enum HistoryLane
 {
     /// <summary>Reads of archived workflows, for which a command or message is waiting.</summary>
     Reads,
@@ -24,8 +21,7 @@ public enum HistoryLane
 /// An I/O operation on history files (the files of archived workflows), which must not block the state loop. The core emits the job, and
 /// the host runs it later on another thread and passes the result back as an input. A job must not use any state that the core changes.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record HistoryJob : Output
+internal abstract record HistoryJob : Output
 {
     /// <summary>The queue in which the job runs.</summary>
     public abstract HistoryLane Lane { get; }
@@ -65,8 +61,7 @@ internal abstract record HistoryJob<T> : HistoryJob
 }
 
 /// <summary>The result of a <see cref="HistoryJob"/>. The host passes it to the core without inspecting it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HistoryDone
+internal sealed record HistoryDone
 {
     internal long Number { get; init; }
 
@@ -80,19 +75,16 @@ public sealed record HistoryDone
 }
 
 /// <summary>Reports that a history file couldn't be written, read or deleted. It is raised at most once per minute.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HistoryFailed(string Reason) : Notice;
+internal sealed record HistoryFailed(string Reason) : Notice;
 
 /// <summary>Reports that a history file is damaged. Its readable content moves to another file.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HistoryFileDamaged(string File) : Notice;
+internal sealed record HistoryFileDamaged(string File) : Notice;
 
 /// <summary>
 /// Reports that some archive entries (<paramref name="Packs"/>) of a bucket can't be read. This node has dropped them, and copies them from
 /// the other owners.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HistoryLost(int Bucket, int Packs) : Notice
+internal sealed record HistoryLost(int Bucket, int Packs) : Notice
 {
     /// <summary>True if no other owner is known to have the entries.</summary>
     internal bool MayBeOnlyCopy { get; init; }

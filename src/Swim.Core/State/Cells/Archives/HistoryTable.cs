@@ -1,8 +1,7 @@
 using MessagePack;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The immutable table of contents of a history file, which stays in memory. A history file holds archive entries (archived workflow

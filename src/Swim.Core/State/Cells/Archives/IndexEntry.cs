@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>
 /// One item of a bucket's archive index, which says where on disk a workflow may be archived. Its 8 bytes hold a prefix of the workflow's

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Stores the pages of all buckets' archive indexes, which map workflow IDs to history files. Pages stay in memory up to a limit, and

@@ -1,14 +1,10 @@
-using System.ComponentModel;
-using Swim.Core.Storage;
-
-namespace Swim.Core.Cells.Packs;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A swap file for the pages of the archive index (which maps workflow IDs to history files) that don't fit in memory. The file is never
 /// synced, and its content is meaningless once the process has exited. See docs/internals/history.md.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class IndexSwap : IDisposable
+internal sealed class IndexSwap : IDisposable
 {
     internal const string FileName = "index-swap";
 

@@ -1,9 +1,8 @@
 using System.Buffers;
 using System.Collections;
 using MessagePack;
-using Swim.Core.Storage;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A snapshot of one bucket, as the blocks that a checkpoint stores. Nearly every bucket fits in one block. A large bucket is split, so

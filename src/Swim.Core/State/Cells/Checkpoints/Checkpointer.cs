@@ -1,9 +1,7 @@
 using System.Buffers;
-using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Produces a checkpoint of the <c>CellStore</c> piece by piece, so that old log files can be deleted without pausing the node. A

@@ -1,13 +1,9 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Security.Cryptography;
 using MessagePack;
-using Swim.Core.Cells.Packs;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>Summarizes one bucket as it is stored in a node's data directory.</summary>
 /// <param name="Number">The bucket's number.</param>
@@ -18,15 +14,13 @@ namespace Swim.Core.Cells;
 /// cells.
 /// </param>
 /// <param name="ContextSha256">The SHA-256 hash of the canonical bytes of the causal context, which is the set of writes seen.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StoredBucket(int Number, int Cells, int Tombstones, string CellsSha256, string ContextSha256);
+internal sealed record StoredBucket(int Number, int Cells, int Tombstones, string CellsSha256, string ContextSha256);
 
 /// <summary>
 /// Inspects a node's data directory offline. It recovers the buckets in the same way as a starting node, but changes nothing on disk, so
 /// that tools can verify a directory or compare replicas.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class StoredBuckets
+internal static class StoredBuckets
 {
     /// <summary>
     /// Returns the problems found in the files, and a summary of each bucket that has any state, in ascending order. Unreadable data is

@@ -1,15 +1,13 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Tells the membership protocol that the cluster now uses a higher language level, and that this fact is durable on this node.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LevelRaised(int Level) : Output;
+internal sealed record LevelRaised(int Level) : Output;
 
 /// <summary>
 /// Caches the cluster's language level, which is the version of the features that every member must support. The value comes from the

@@ -1,7 +1,6 @@
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Detects that clusters with separate histories have joined. Each cluster writes an origin cell that lists its members, so two origins

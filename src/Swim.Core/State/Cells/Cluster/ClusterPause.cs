@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Caches what is paused: the whole cluster (as after a restore), or individual pools and handlers. The pauses are cells in the system

@@ -1,7 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Reads and encodes the cell that counts the running time for which all members have supported a language level. The payload is

@@ -1,7 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Caches the namespaces that have limits. The limits are cells in the system bucket, which holds cluster-wide state, and are reread

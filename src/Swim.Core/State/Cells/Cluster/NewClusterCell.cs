@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The cell that a node without any data writes before it serves, if its release supports more than the minimum language level. It lets a

@@ -2,7 +2,7 @@ using System.Buffers;
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Serializes a cluster origin cell, which records who wrote it, when, and which members the cluster had at that time. Two origins without

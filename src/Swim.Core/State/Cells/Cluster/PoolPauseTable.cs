@@ -2,7 +2,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// An immutable snapshot of the worker pools and individual handlers that an operator has paused or throttled. It is built from cells in

@@ -1,15 +1,13 @@
-using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Tells the membership protocol that the set of removed members has changed. It lists all removals that are durable on this node, sorted
 /// by node ID.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RemovalsChanged(IReadOnlyList<Removal> Removals) : Output;
+internal sealed record RemovalsChanged(IReadOnlyList<Removal> Removals) : Output;
 
 /// <summary>
 /// Caches the latest removal of each member that has been permanently removed from the cluster. The removals are cells in the system

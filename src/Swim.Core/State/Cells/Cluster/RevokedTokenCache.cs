@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Caches the IDs of revoked access tokens. The revocations are cells in the system bucket, which holds cluster-wide state, and are reread

@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Provides typed, cached views of the system bucket. Every member stores that bucket, and it holds facts about the cluster itself instead

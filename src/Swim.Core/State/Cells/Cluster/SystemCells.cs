@@ -1,9 +1,8 @@
 using System.Buffers;
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>Records that a member has been permanently removed from the cluster.</summary>
 /// <param name="Node">The removed member.</param>
@@ -12,8 +11,7 @@ namespace Swim.Core.Cells;
 /// </param>
 /// <param name="By">The node that wrote the removal.</param>
 /// <param name="AtUnixMs">When the removal was written, by the writing node's clock.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Removal(NodeId Node, ulong Epoch, NodeId By, long AtUnixMs);
+internal sealed record Removal(NodeId Node, ulong Epoch, NodeId By, long AtUnixMs);
 
 /// <summary>
 /// Defines the keys and payloads of cells in the system bucket, which holds cluster-wide state. These cells belong to no workflow, so they

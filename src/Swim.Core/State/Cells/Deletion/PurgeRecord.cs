@@ -1,7 +1,6 @@
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Describes one atomic cleanup of a bucket's replica, as it is applied in memory and written to the log. It can raise the low-water mark,

@@ -1,8 +1,7 @@
 using MessagePack;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Serializes the state of deletion for this node's own log and checkpoints. The read methods throw

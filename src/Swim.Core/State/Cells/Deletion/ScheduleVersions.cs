@@ -1,8 +1,7 @@
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Distinguishes the current version of a schedule from the versions that it has replaced, so that their chunks (the cells that hold the

@@ -1,7 +1,6 @@
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Keeps deleted workflows from coming back to one bucket when another replica still has their cells. Its state is stored in the log and in

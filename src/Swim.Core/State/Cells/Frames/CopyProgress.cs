@@ -1,7 +1,6 @@
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Tracks a bucket that this node is copying page by page from another node. The bucket adopts the sender's causal context only with the

@@ -1,7 +1,4 @@
-using System.ComponentModel;
-using Swim.Core.Crdt;
-
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A batch of cells of one bucket, which is the unit in which cells are replicated and logged. It also tells the receiver which writes it
@@ -18,8 +15,7 @@ namespace Swim.Core.Cells;
 /// <param name="SeqTo">The sequence number of a push's last write.</param>
 /// <param name="Cells">The cells, sorted by key.</param>
 /// <param name="Context">All writes that the sender had seen. Only the last frame of a repair exchange has a context.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DeltaFrame(int Bucket, ulong Writer, ulong SeqFrom, ulong SeqTo, IReadOnlyList<Cell> Cells, DotContext? Context)
+internal sealed record DeltaFrame(int Bucket, ulong Writer, ulong SeqFrom, ulong SeqTo, IReadOnlyList<Cell> Cells, DotContext? Context)
 {
     /// <summary>The size at which a frame is full: 512 KiB. The last cell can exceed it.</summary>
     public const int CellsBytesMax = 512 * 1024;

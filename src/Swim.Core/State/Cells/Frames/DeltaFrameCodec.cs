@@ -1,11 +1,8 @@
 using System.Buffers;
-using System.ComponentModel;
 using MessagePack;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Serializes a <see cref="DeltaFrame"/> (a batch of cells) as MessagePack, for both the network and the log. Equal frames always produce
@@ -18,8 +15,7 @@ namespace Swim.Core.Cells;
 /// executor in a task status, which is removed from the payload and replaced by an index in a ninth field (see
 /// <see cref="ExecutorField"/>).</para>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class DeltaFrameCodec
+internal static class DeltaFrameCodec
 {
     /// <summary>The format version that is written. The reader rejects higher versions.</summary>
     public const byte Version = 2;

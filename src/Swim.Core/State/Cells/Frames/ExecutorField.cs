@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Removes the executor's node ID from the payload of a task status when a frame is serialized, and puts it back when the frame is read.

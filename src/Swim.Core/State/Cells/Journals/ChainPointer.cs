@@ -1,7 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells.Journals;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Says where the work of a finished run goes on, in a chain of runs that counts as one piece of work. The run's tombstone keeps this

@@ -1,6 +1,6 @@
 using MessagePack;
 
-namespace Swim.Core.Cells.Journals;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The payload of a cell that records that a quorum has confirmed an entry of a workflow method's journal, which is the log from which the

@@ -1,8 +1,8 @@
 using MessagePack;
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells.Journals;
+namespace Swim.Core.State;
 
 /// <summary>How far a workflow method's message to another workflow has come.</summary>
 internal enum DeliveryStage : byte

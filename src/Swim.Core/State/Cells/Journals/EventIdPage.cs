@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells.Journals;
+namespace Swim.Core.State;
 
 /// <summary>An event ID that a run has received. <paramref name="Hash"/> covers the signal's name and its ID.</summary>
 internal readonly record struct ReceivedEventId(ulong Hash, WorkflowId Run);

@@ -1,7 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells.Journals;
+namespace Swim.Core.State;
 
 /// <summary>
 /// One entry of the journal from which a workflow method's run is replayed. Each entry links to its predecessor, and is stored as a cell (a

@@ -1,8 +1,8 @@
 using MessagePack;
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells.Journals;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The body of a journal entry that records a decision: the inputs that a workflow method's code received when it resumed, and the commands

@@ -1,7 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells.Journals;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The body of an entry in a workflow method's journal (the log from which its code is replayed) that records an operator's action: a

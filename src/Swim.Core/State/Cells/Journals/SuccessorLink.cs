@@ -1,7 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells.Journals;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Links a workflow method's run to a later run of its chain, which is the series of runs that have each continued as the next. The link is

@@ -1,7 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells.Journals;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A Paxos term (ballot) of a workflow method's run, which identifies the planner that may append to the journal from which the run is

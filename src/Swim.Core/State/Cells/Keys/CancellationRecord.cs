@@ -1,8 +1,7 @@
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Records the latest cancellation of a job key, so that an earlier submission with that key is cancelled even if it arrives late. The

@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Indexes a bucket's possibly unfinished workflows that have a reusable job key (one that several workflows can use over time), by the

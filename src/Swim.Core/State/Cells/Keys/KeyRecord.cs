@@ -1,7 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Identifies the stored record of a job key's latest <see cref="KeyPolicy.Replace"/> call, or of its latest cancellation. A bulk retry

@@ -1,8 +1,7 @@
 using System.Runtime.InteropServices;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Stores the cells of one workflow, sorted by kind and subkey. The cells themselves are rows in the bucket's <c>CellPages</c>, and this

@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>A slice of a large array (a slab) that has space for <see cref="Rows"/> cells.</summary>
 internal readonly record struct CellPage(CellRow[] Slab, int Offset)

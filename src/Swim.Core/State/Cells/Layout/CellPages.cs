@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Stores a bucket's cells as <c>CellRow</c> structs in pinned pages, which the garbage collector neither copies nor scans. Cells live for

@@ -1,7 +1,7 @@
 using System.Collections;
 using MessagePack;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// An append-only list of cells that needs little memory in addition to their bucket. Checkpoints, backups and archiving use it to hold

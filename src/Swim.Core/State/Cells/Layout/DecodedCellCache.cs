@@ -1,4 +1,4 @@
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Tracks the workflows that cache their cells as objects in addition to the compact rows. These are the workflows that this node has

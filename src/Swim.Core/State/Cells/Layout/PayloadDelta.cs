@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Encodes a cell's payload as its difference from a similar payload, called a template, to save memory. The encoding is used only in

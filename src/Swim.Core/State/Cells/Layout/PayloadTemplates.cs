@@ -1,4 +1,4 @@
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Chooses templates, which are sample payloads from which <c>PayloadDelta</c> stores similar cell payloads as differences to save memory.

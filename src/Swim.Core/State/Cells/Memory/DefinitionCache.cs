@@ -1,9 +1,8 @@
 using System.Buffers;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Sharing;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Caches parsed workflow definitions by their canonical bytes, so that workflows with the same document share one definition. The oldest

@@ -1,9 +1,7 @@
-using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Keeps a running estimate of the memory that a node's workflows use, from which the node decides when to archive, throttle or reject

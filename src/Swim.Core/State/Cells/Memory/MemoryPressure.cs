@@ -1,4 +1,4 @@
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Describes how full a node's memory is. Each level adds its measures to those of the lower levels, and no level prevents cancelling,

@@ -1,16 +1,14 @@
-using System.ComponentModel;
 using System.Globalization;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Derives a node's pressure thresholds and size limits from the memory that it may use. All values are in bytes. See
 /// docs/internals/state.md.
 /// </summary>
 /// <param name="Bytes">The total memory that the node may use.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct MemoryShares(long Bytes)
+internal readonly record struct MemoryShares(long Bytes)
 {
     /// <summary>A limit that is larger than any machine's memory.</summary>
     public const long Unbounded = 1L << 50;

@@ -1,4 +1,4 @@
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A snapshot of a node's memory usage, with the corrections that archiving requires. <paramref name="TotalBytes"/> is the accounted total.

@@ -1,7 +1,7 @@
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Caches recently parsed inputs and results, because many tasks may read the same large value. The cache has two generations, and a value

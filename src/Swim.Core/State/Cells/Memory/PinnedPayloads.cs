@@ -1,4 +1,4 @@
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Tracks the workflows whose payloads a backup or checkpoint still refers to while it writes them. Archiving or deleting such a workflow

@@ -1,18 +1,16 @@
 using System.Buffers;
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A possibly large byte string, as it appears in a cell's payload. A short string is stored inline. For a longer one, the payload has only
 /// the length and a 128-bit hash, which identify the chunk cells (<see cref="CellKind.Chunk"/>) of the same workflow that hold the bytes.
 /// Equal bytes have equal chunks, whichever node wrote them.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Blob
+internal sealed class Blob
 {
     /// <summary>The maximum length of a blob that is stored inline.</summary>
     public const int InlineBytesMax = 4 * 1024;

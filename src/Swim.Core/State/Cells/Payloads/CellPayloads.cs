@@ -1,23 +1,18 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Text;
 using System.Text.Unicode;
 using MessagePack;
-using Swim.Core.Cells.Journals;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The payload of a definition cell, which holds a workflow's submission: its namespace, idempotency key, durability level, canonical
 /// definition and input.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DefinitionValue(string Namespace, string Key, AckLevel Ack, Blob Definition, Blob Input)
+internal sealed record DefinitionValue(string Namespace, string Key, AckLevel Ack, Blob Definition, Blob Input)
 {
     /// <summary>
     /// The nodes that vote on the claims of a workflow with <c>majority</c> consistency. They are the home owners at the time of
@@ -39,8 +34,7 @@ public sealed record DefinitionValue(string Namespace, string Key, AckLevel Ack,
 }
 
 /// <summary>The stored phases of a workflow, in ascending order of precedence.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum WorkflowPhase : byte
+internal enum WorkflowPhase : byte
 {
     /// <summary>Tasks are claimed as they become ready.</summary>
     Active = 0,
@@ -58,8 +52,7 @@ public enum WorkflowPhase : byte
 /// The payload of an attempt-end cell, which records why an attempt finished without a result. <c>Lost</c> is true if the attempt vanished,
 /// for example with its node, instead of reporting a failure.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AttemptEndValue(bool Lost, TaskFailure Failure)
+internal sealed record AttemptEndValue(bool Lost, TaskFailure Failure)
 {
     /// <summary>The code with which a node reports that it has lost an attempt's worker.</summary>
     internal const string WorkerLost = "WORKER_LOST";
@@ -81,8 +74,7 @@ public sealed record AttemptEndValue(bool Lost, TaskFailure Failure)
 internal sealed record HeldAttemptDetail(ulong Token, long StartedUnixMs);
 
 /// <summary>The payload of a tombstone, which records when the deleted workflow was submitted and how it finished.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TombstoneValue(HlcTimestamp Created, WorkflowState Outcome)
+internal sealed record TombstoneValue(HlcTimestamp Created, WorkflowState Outcome)
 {
     /// <summary>The cancellation of a job key, if the tombstone stores one instead of a deleted workflow.</summary>
     internal CancellationRecord? Cancellation { get; init; }
@@ -97,8 +89,7 @@ public sealed record TombstoneValue(HlcTimestamp Created, WorkflowState Outcome)
 /// release rejects extra fields, so the payloads that it reads must not grow while one of its nodes is a member. See
 /// docs/internals/network-and-upgrades.md.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class CellPayloads
+internal static class CellPayloads
 {
     private const int BufferBytes = 1_024;
     private const int ReusedBufferBytesMax = 64 * 1_024;
@@ -291,7 +282,7 @@ public static class CellPayloads
             case CellKind.AwaitedParent: AwaitedParent.Read(ref reader); break;
             case CellKind.Term: return cell.Key.Subkey is { A: <= Term.RoundMax, C: 0 };
             case CellKind.JournalEntry: JournalEntry.Read(cell.Key.Subkey, ref reader); break;
-            case CellKind.FirmEntry: CommittedEntry.Read(ref reader); break;
+            case CellKind.CommitMarker: CommittedEntry.Read(ref reader); break;
             case CellKind.Successor: SuccessorLink.Read(ref reader); break;
             case CellKind.Delivery: DeliveryRecord.Read(ref reader); break;
             case CellKind.RecentEventIds: EventIdPage.Read(ref reader); break;

@@ -1,7 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The payload of a cell of kind <see cref="CellKind.Effect"/>, which records a fact about an effect or its compensation (undo). An effect

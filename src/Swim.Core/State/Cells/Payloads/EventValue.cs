@@ -1,9 +1,8 @@
 using MessagePack;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The payload of an event cell, which stores a signal that was sent to a workflow. <paramref name="Payload"/> is canonical JSON, and

@@ -1,9 +1,8 @@
 using MessagePack;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The payload of a cell that records a manual action on a workflow, such as a retry or a pause, for the workflow's history. It says who

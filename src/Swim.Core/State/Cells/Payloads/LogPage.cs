@@ -2,7 +2,7 @@ using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The payload of a cell that holds one page of an attempt's log. The pages form a ring buffer: the newest page is rewritten as it grows,

@@ -1,8 +1,7 @@
 using MessagePack;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Records that a workflow has entered a phase, such as cancelling or rolling back, in one of its generations. A new generation begins when

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Contract;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>Reads the cells that record who submitted a workflow and who cancelled it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PrincipalCells
+internal static class PrincipalCells
 {
     extension(WorkflowCells cells)
     {

@@ -1,10 +1,7 @@
-using System.ComponentModel;
 using MessagePack;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The payload of a result cell. It holds an attempt's output and identifies the attempt, so that a result that lost a merge can still be
@@ -15,8 +12,7 @@ namespace Swim.Core.Cells;
 /// <param name="Executor">The node that ran the attempt.</param>
 /// <param name="Token">The attempt's fencing token, which is the timestamp of its claim.</param>
 /// <param name="Output">The output, as canonical JSON.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ResultValue(int Generation, int Attempt, NodeId Executor, ulong Token, Blob Output)
+internal sealed record ResultValue(int Generation, int Attempt, NodeId Executor, ulong Token, Blob Output)
 {
     /// <summary>The maximum number of results that are kept for one task. The results that rank best in a merge stay.</summary>
     public const int PerTaskMax = 16;
@@ -34,8 +30,7 @@ public sealed record ResultValue(int Generation, int Attempt, NodeId Executor, u
 /// The write that stored the result. It is zero if the task finished without a result, and the hash then holds the task's state.
 /// </param>
 /// <param name="Hash">The result's <see cref="ResultValue.Hash"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct TaskInput(int Task, Dot Dot, ulong Hash);
+internal readonly record struct TaskInput(int Task, Dot Dot, ulong Hash);
 
 /// <summary>
 /// The payload of an inputs cell, which records the results of other tasks that an attempt received. A task can have several results after
@@ -43,14 +38,12 @@ public readonly record struct TaskInput(int Task, Dot Dot, ulong Hash);
 /// </summary>
 /// <param name="Executor">The node that was to run the attempt, or none if the attempt's arguments couldn't be computed.</param>
 /// <param name="Inputs">The inputs, sorted by task.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record InputsValue(NodeId Executor, IReadOnlyList<TaskInput> Inputs);
+internal sealed record InputsValue(NodeId Executor, IReadOnlyList<TaskInput> Inputs);
 
 /// <summary>The payload of a duplicate cell, which records an attempt that succeeded when its task had already succeeded.</summary>
 /// <param name="Token">The attempt's fencing token, which is the timestamp of its claim.</param>
 /// <param name="Hash">The <see cref="ResultValue.Hash"/> of the attempt's output.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DuplicateValue(ulong Token, ulong Hash);
+internal sealed record DuplicateValue(ulong Token, ulong Hash);
 
 /// <summary>
 /// The payload of a displaced cell, which records an unsuccessful outcome that a merge has replaced. A client may have seen that outcome.
@@ -58,15 +51,13 @@ public sealed record DuplicateValue(ulong Token, ulong Hash);
 /// <param name="Timestamp">When the outcome was written.</param>
 /// <param name="CommittedBy">The owner that wrote it.</param>
 /// <param name="ErrorCode">Why the task didn't succeed.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DisplacedValue(HlcTimestamp Timestamp, NodeId CommittedBy, string ErrorCode);
+internal sealed record DisplacedValue(HlcTimestamp Timestamp, NodeId CommittedBy, string ErrorCode);
 
 /// <summary>
 /// Encodes and decodes the canonical payloads of the cells that describe a task's attempts: results, inputs, duplicates and replaced
 /// outcomes.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RunPayloads
+internal static class RunPayloads
 {
     // This attempt number marks a result that refers to a child workflow.
     private const int NoAttempt = 0;

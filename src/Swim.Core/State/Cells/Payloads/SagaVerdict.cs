@@ -1,6 +1,6 @@
 using MessagePack;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A planner's latest decision about a nested saga, such as a loop element that rolls back independently. It is the payload of a

@@ -1,7 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Reads and writes the cells that record work stealing. A task with an affinity key has a preferred home node. When another executor runs

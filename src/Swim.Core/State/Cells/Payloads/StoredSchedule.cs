@@ -2,7 +2,7 @@ using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The payload of a schedule's cell, which says what the schedule (a recurring job) submits and when. <c>Name</c> is the schedule's name,

@@ -1,9 +1,8 @@
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The payload of a cell that stores a task's checkpoint, which is a value that a handler saves so that its next attempt can resume from
@@ -13,8 +12,7 @@ namespace Swim.Core.Cells;
 /// <param name="Source">Identifies the sender. It stays the same for as long as the attempt stays on one node.</param>
 /// <param name="Version">The checkpoint's number among those of that sender.</param>
 /// <param name="Json">The value that the handler saved. It has at most <see cref="BytesMax"/> bytes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TaskCheckpoint(int Attempt, ulong Source, long Version, ReadOnlyMemory<byte> Json)
+internal sealed record TaskCheckpoint(int Attempt, ulong Source, long Version, ReadOnlyMemory<byte> Json)
 {
     /// <summary>The maximum size of a checkpoint.</summary>
     public const int BytesMax = 32 * 1024;

@@ -1,7 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>How many times one voter has voted for a candidate, and how many times it has withdrawn that vote.</summary>
 internal readonly record struct VoteTotal(NodeId Candidate, uint Cast, uint Withdrawn);

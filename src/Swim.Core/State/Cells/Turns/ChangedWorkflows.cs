@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>Collects the workflows whose cells have changed, until the core takes them for further processing.</summary>
 internal sealed class ChangedWorkflows

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>Identifies what the core is working on: a top-level workflow, or a schedule with its name.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Subject(WorkflowId Id, string? Schedule = null)
+internal readonly record struct Subject(WorkflowId Id, string? Schedule = null)
 {
     /// <summary>Returns the description that appears in log messages.</summary>
     public override string ToString() => Schedule is null ? $"workflow {Id}" : $"schedule {Schedule} ({Id})";
@@ -14,8 +12,7 @@ public readonly record struct Subject(WorkflowId Id, string? Schedule = null)
 /// <summary>
 /// Tracks the workflow or schedule that the core is currently working on, so that the host can name the cause if the core hangs or throws.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class InHand
+internal sealed class InHand
 {
     /// <summary>
     /// The current workflow or schedule, or the default value if there is none. Another thread can read the value, but may see a mixture of

@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Collects this node's writes to one bucket for one log record, and turns them into the frames that are logged and pushed to other owners.

@@ -1,11 +1,9 @@
 using System.Buffers;
 using MessagePack;
-using Swim.Core.Cells.Journals;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>Collects the changes of the current turn, and encodes them as one record of the write-ahead log.</summary>
 /// <remarks>

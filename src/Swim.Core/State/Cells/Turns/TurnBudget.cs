@@ -1,4 +1,4 @@
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Limits how much one turn (a batch of inputs) of the state core stores and computes, measured in bytes. All writes of a turn may go into

@@ -1,4 +1,4 @@
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Detects that this node's disk has been rolled back to an older state, such as a restored snapshot. The sign is a frame from another node

@@ -1,6 +1,6 @@
 using MessagePack;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Remembers the sequence number of this node's last write to each bucket whose causal context (the set of writes seen) it has dropped or

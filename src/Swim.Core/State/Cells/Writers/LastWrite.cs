@@ -1,7 +1,6 @@
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Describes one writer's writes to one workflow. It lets a node check whether another replica has the whole workflow, without examining

@@ -1,8 +1,6 @@
-using System.ComponentModel;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Defines the layout of writer IDs, which identify the author of each write. A node takes a new writer ID whenever it may have lost
@@ -13,8 +11,7 @@ namespace Swim.Core.Cells;
 /// node took the ID, in sixteenths of a second since 2020. Two IDs alone therefore show that a node has replaced one with the other. A
 /// random ID has a family of its own. Two nodes can share a family, but never an ID.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class WriterId
+internal static class WriterId
 {
     private const int BirthBits = 36;
     private const long BirthsPerSecond = 16;

@@ -1,7 +1,6 @@
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Cells;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Tracks the writer IDs that this node has seen in any bucket, to tell which of them are superseded and can be removed from causal

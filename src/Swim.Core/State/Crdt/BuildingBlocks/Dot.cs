@@ -1,15 +1,13 @@
-using System.ComponentModel;
 using System.Globalization;
 
-namespace Swim.Core.Crdt;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The unique ID of one write within a bucket, as in dotted version vectors (Preguiça et al. 2010). It consists of the ID of the
 /// <paramref name="Writer"/> and a sequence number, which counts from 1 without gaps for each bucket and writer. A dot doesn't store its
 /// bucket, because that is known from the dot's cell or context.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Dot(ulong Writer, ulong Seq) : IComparable<Dot>
+internal readonly record struct Dot(ulong Writer, ulong Seq) : IComparable<Dot>
 {
     /// <summary>Orders by writer, then number.</summary>
     public int CompareTo(Dot other)

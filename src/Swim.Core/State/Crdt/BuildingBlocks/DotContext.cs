@@ -1,8 +1,7 @@
-using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Crdt;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A causal context: the set of writes, identified by their dots, that a replica of a bucket has seen. Repair compares contexts to find the
@@ -14,8 +13,7 @@ namespace Swim.Core.Crdt;
 /// <para>Merging is set union, except that the cloud holds at most <see cref="CloudMax"/> dots. A write that doesn't fit counts as unseen
 /// until its gap closes. That is always safe, because an unseen write is merely sent again.</para>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DotContext
+internal sealed class DotContext
 {
     /// <summary>The maximum number of writes beyond gaps. That many take about 300 KiB when serialized.</summary>
     public const int CloudMax = 16_384;

@@ -1,7 +1,6 @@
-using System.ComponentModel;
 using MessagePack;
 
-namespace Swim.Core.Crdt;
+namespace Swim.Core.State;
 
 /// <summary>
 /// A counter CRDT that can be incremented and decremented (the PN-Counter of Shapiro et al. 2011, section 3.1.3). Swim uses it to count the
@@ -12,8 +11,7 @@ namespace Swim.Core.Crdt;
 /// sums. A merge takes the maximum of each total, which is commutative, associative and idempotent. Two replicas must never share a writer
 /// ID, because the maximum would lose updates.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PnCounter
+internal sealed class PnCounter
 {
     private const int FieldsPerWriter = 3;
     private readonly SortedDictionary<ulong, Totals> _totalsByWriter = [];

@@ -1,8 +1,6 @@
-using System.ComponentModel;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Crdt;
+namespace Swim.Core.State;
 
 /// <summary>
 /// The replicated status of a task. When two replicas have different statuses, the greater one wins the merge. Time alone doesn't decide,
@@ -28,8 +26,7 @@ namespace Swim.Core.Crdt;
 /// <param name="Detail">
 /// The executor, and the result or failure. It affects the order only through the cell's final comparison of bytes.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TaskStatus(int Generation, TaskState State, int Attempt, HlcTimestamp Timestamp, NodeId Node, TaskStatusDetail Detail)
+internal sealed record TaskStatus(int Generation, TaskState State, int Attempt, HlcTimestamp Timestamp, NodeId Node, TaskStatusDetail Detail)
     : IComparable<TaskStatus>
 {
     /// <summary>
@@ -95,8 +92,7 @@ public sealed record TaskStatus(int Generation, TaskState State, int Attempt, Hl
 /// of its wait, or for the generation in which it started its child (see <c>ControlStatus</c>).
 /// </param>
 /// <param name="StartedUnixMs">When the attempt started, by the executor's clock. It is for display.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TaskStatusDetail(
+internal sealed record TaskStatusDetail(
     NodeId Executor,
     ulong ExecutorEpoch,
     Dot Result,

@@ -1,9 +1,7 @@
-using System.ComponentModel;
 using MessagePack;
-using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Crdt;
+namespace Swim.Core.State;
 
 /// <summary>
 /// Serializes a <see cref="TaskStatus"/> as the MessagePack payload of a status cell. The timestamp and the node are stored in the cell,
@@ -14,8 +12,7 @@ namespace Swim.Core.Crdt;
 /// retryable, retry at, started at]</c>. Trailing default values after <c>attempt</c> are omitted, so equal statuses have equal bytes. The
 /// reader ignores any further fields, which a later version may add.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TaskStatusCodec
+internal static class TaskStatusCodec
 {
     private const int RequiredFields = 3;
 

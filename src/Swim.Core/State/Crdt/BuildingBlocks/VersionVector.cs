@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using MessagePack;
 
-namespace Swim.Core.Crdt;
+namespace Swim.Core.State;
 
 /// <summary>Describes how the histories of two version vectors are related.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum Causality : byte
+internal enum Causality : byte
 {
     /// <summary>Both histories have the same events.</summary>
     Equal,
@@ -25,8 +23,7 @@ public enum Causality : byte
 /// A merge takes the maximum for each writer. An instance is mutable and belongs to one replica, and a delta is also a vector. For a
 /// history that can have gaps, use <see cref="DotContext"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class VersionVector
+internal sealed class VersionVector
 {
     private readonly SortedDictionary<ulong, ulong> _seen = [];
 

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Crdt;
+namespace Swim.Core.State;
 
 /// <summary>
 /// An inclusive range of the sequence numbers of one writer's writes to a bucket. Sequence numbers start at 1, so the default value is the
 /// empty range.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct WriteRange(ulong First, ulong Last)
+internal readonly record struct WriteRange(ulong First, ulong Last)
 {
     /// <summary>Returns true if this range contains all of <paramref name="other"/>, which must not be empty.</summary>
     public bool Covers(WriteRange other) => First <= other.First && other.Last <= Last;

@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>Reads the payload of a signal as the answer to an approval. See "Approvals" in docs/reference/documents.md.</summary>
 internal static class ApprovalAnswer

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Workflows.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Converts control flow settings to the JSON values that <c>CanonicalWorkflow</c> stores. Each method returns null for a default setting,

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Workflows.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The <c>complete</c> setting of a loop or group, which decides when it succeeds. <paramref name="Number"/> is the count or percentage for
 /// the rules that need one.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Completion(CompletionRule Rule, decimal Number = 0)
+internal readonly record struct Completion(CompletionRule Rule, decimal Number = 0)
 {
     /// <summary>True if the remaining elements are stopped as soon as the rule is met.</summary>
     public bool EndsEarly => Rule is CompletionRule.First or CompletionRule.AtLeast or CompletionRule.Majority;
@@ -27,8 +24,7 @@ public readonly record struct Completion(CompletionRule Rule, decimal Number = 0
 }
 
 /// <summary>The rules that a <see cref="Completion"/> can use.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum CompletionRule
+internal enum CompletionRule
 {
     /// <summary>No element may fail.</summary>
     All,

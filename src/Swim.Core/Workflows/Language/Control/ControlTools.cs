@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Workflows.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The names of the tools that implement control flow. A task with one of these tools is called a control task. The planner (the node that
 /// schedules the workflow's tasks) completes it directly, so it needs no slot on an executor.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ControlTools
+internal static class ControlTools
 {
     /// <summary>
     /// Runs a child workflow. It has at most one argument: <c>foreach</c>, <c>matrix</c>, <c>replicas</c> or <c>input</c>.

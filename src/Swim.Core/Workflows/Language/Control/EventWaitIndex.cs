@@ -1,4 +1,4 @@
-namespace Swim.Core.Workflows.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>Indexes the waits of a definition and its nested bodies by their event, to classify a signal that arrives early.</summary>
 internal sealed class EventWaitIndex

@@ -1,4 +1,4 @@
-namespace Swim.Core.Workflows.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>Provides the fields of the <c>$RUN</c> variable that express a run's scheduled time in the time zone of its schedule.</summary>
 internal static class LocalTimeFields

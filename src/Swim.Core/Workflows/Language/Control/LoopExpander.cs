@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Swim.Core.Workflows.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Builds the definition of a loop's child workflow by repeating the loop's body for each element. Only the body and the number of elements

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Workflows.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// A task's control flow settings: when it starts, whether it repeats, and which child workflow it runs. See docs/internals/execution.md.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TaskFlow
+internal sealed record TaskFlow
 {
     /// <summary>The settings of a task that runs once, after all its dependencies have succeeded.</summary>
     public static readonly TaskFlow Default = new();
@@ -42,8 +39,7 @@ public sealed record TaskFlow
 }
 
 /// <summary>The values of <c>run_if</c>, which specify the outcomes of its dependencies that let a task start.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum StartRule
+internal enum StartRule
 {
     /// <summary>Every dependency must succeed.</summary>
     AllSucceeded,
@@ -62,8 +58,7 @@ public enum StartRule
 }
 
 /// <summary>The lists of tasks in a document. Each list starts after the previous lists have finished.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum Section
+internal enum Section
 {
     /// <summary>The main tasks.</summary>
     Tasks,

@@ -1,14 +1,12 @@
-using System.ComponentModel;
 using System.Text.Json.Nodes;
 
-namespace Swim.Core.Workflows.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The settings that only a child workflow has, such as a loop, group or stage. They determine when the child is complete, and which result
 /// its parent's task receives.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TaskGroup(GroupKind Kind)
+internal sealed record TaskGroup(GroupKind Kind)
 {
     /// <summary>The rule for how many elements must succeed.</summary>
     public Completion Completion { get; init; }
@@ -33,12 +31,10 @@ public sealed record TaskGroup(GroupKind Kind)
 }
 
 /// <summary>Wraps a JSON value from a document, so that a JSON null can be distinguished from a missing setting.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record GroupValue(JsonNode? Json);
+internal sealed record GroupValue(JsonNode? Json);
 
 /// <summary>The construct in the document that a child workflow was compiled from.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum GroupKind
+internal enum GroupKind
 {
     /// <summary>A group, which is <c>tasks</c> inside a task.</summary>
     Tasks,
@@ -65,8 +61,7 @@ public enum GroupKind
 /// <summary>
 /// What a rollback does if a task was assigned to an executor but has no successful result, so that its effect is unknown.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum IfUnknown
+internal enum IfUnknown
 {
     /// <summary>The rollback skips the compensation, and reports the task.</summary>
     Skip,
@@ -76,8 +71,7 @@ public enum IfUnknown
 }
 
 /// <summary>What a stage does if some of its tasks fail.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum PartialFailure
+internal enum PartialFailure
 {
     /// <summary>The stage fails.</summary>
     Abort,

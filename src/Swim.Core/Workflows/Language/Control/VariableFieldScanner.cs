@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Expressions.Syntax;
-
-namespace Swim.Core.Workflows.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Finds the fields of a variable that a well-formed expression reads, either after a dot or in brackets. For example, it finds

@@ -1,7 +1,6 @@
 using System.Globalization;
-using Swim.Core.Workflows.Expressions;
 
-namespace Swim.Core.Workflows.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Defines the variables of the document language, and how variables, secrets and expressions are encoded in stored strings. Each is stored

@@ -1,16 +1,13 @@
-using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Workflows.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Validates and interprets the arguments of a <see cref="ControlTools.Wait"/> task. Literal arguments are validated at submission, and
 /// arguments with references are validated when the wait starts.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class WaitTerms
+internal static class WaitTerms
 {
     /// <summary>Describes a valid event name, for the end of an error message.</summary>
     public const string NameRule = "1 to 256 characters in one line";

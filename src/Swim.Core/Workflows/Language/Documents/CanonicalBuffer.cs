@@ -4,7 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Workflows.Documents;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Writes canonical JSON token by token, without white space and with minimal escapes. The caller must write the members of an object in

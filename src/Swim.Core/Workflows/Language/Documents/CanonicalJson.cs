@@ -1,8 +1,7 @@
-using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Workflows.Documents;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Writes canonical JSON, the form that Swim stores and hashes. It has no white space, names are sorted by their UTF-8 bytes, strings have
@@ -11,8 +10,7 @@ namespace Swim.Core.Workflows.Documents;
 /// <para>Equal values produce equal bytes, with one exception. A number with more than 21 digits before the decimal point, or more than 6
 /// zeros after it, keeps its original choice of whether to use an exponent. <see cref="HashedJson"/> makes those numbers equal too.</para>
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class CanonicalJson
+internal static class CanonicalJson
 {
     /// <summary>Returns the canonical bytes of <paramref name="value"/>. A null reference is written as JSON null.</summary>
     public static byte[] Write(JsonNode? value)

@@ -1,4 +1,4 @@
-namespace Swim.Core.Workflows.Documents;
+namespace Swim.Core.Workflows;
 
 /// <summary>Searches text for the characters that <see cref="char.IsControl(char)"/> matches, without allocating.</summary>
 internal static class ControlCharacters

@@ -1,6 +1,4 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Workflows.Documents;
+namespace Swim.Core.Workflows;
 
 /// <summary>Describes why a document was rejected, and where the problem is.</summary>
 /// <param name="Code">One of the <see cref="DocumentErrorCode"/> values, which is also the name of the resulting gRPC status.</param>
@@ -8,8 +6,7 @@ namespace Swim.Core.Workflows.Documents;
 /// <param name="Line">The line number, starting at 1, or 0 if the error applies to the whole document.</param>
 /// <param name="Column">The column in characters, starting at 1, or 0 if the error applies to the whole document.</param>
 /// <param name="Path">The JSON path from the root, such as <c>$.tasks[2].timeout_ms</c>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DocumentError(string Code, string Message, int Line, int Column, string Path)
+internal sealed record DocumentError(string Code, string Message, int Line, int Column, string Path)
 {
     /// <summary>The name that the author probably meant, or an empty string if no name is similar.</summary>
     public string Suggestion { get; init; } = "";
@@ -19,8 +16,7 @@ public sealed record DocumentError(string Code, string Message, int Line, int Co
 }
 
 /// <summary>The values of <c>Code</c> in a <see cref="DocumentError"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class DocumentErrorCode
+internal static class DocumentErrorCode
 {
     /// <summary>The document is invalid, and must be corrected.</summary>
     public const string InvalidArgument = "INVALID_ARGUMENT";

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Workflows.Documents;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The limits that apply while a JSON or YAML document is parsed. They bound the cost of untrusted input before it is validated.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class DocumentLimits
+internal static class DocumentLimits
 {
     /// <summary>The maximum nesting depth of objects and arrays. It makes recursion over a document safe.</summary>
     public const int DepthMax = 64;

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Workflows.Documents;
+namespace Swim.Core.Workflows;
 
 /// <summary>The type of a <see cref="DocumentNode"/>, which is one of the six JSON types.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum DocumentKind
+internal enum DocumentKind
 {
     /// <summary>JSON null.</summary>
     Null,
@@ -32,15 +30,13 @@ public enum DocumentKind
 /// <param name="Line">The line of the name, starting at 1.</param>
 /// <param name="Column">The column of the name in characters, starting at 1.</param>
 /// <param name="Value">The member's value.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DocumentMember(string Name, int Line, int Column, DocumentNode Value);
+internal sealed record DocumentMember(string Name, int Line, int Column, DocumentNode Value);
 
 /// <summary>
 /// A value in a parsed document, with its line and column so that validation errors can point to it. JSON and YAML documents are parsed
 /// into the same immutable tree, which is never deeper than <see cref="DocumentLimits.DepthMax"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DocumentNode
+internal sealed class DocumentNode
 {
     // With fewer members, a linear search is faster than a dictionary.
     private const int IndexThreshold = 16;

@@ -1,13 +1,11 @@
-using System.ComponentModel;
 using System.Text.RegularExpressions;
 
-namespace Swim.Core.Workflows.Documents;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Formats paths and names from a document for error messages. The text comes from users, so it is kept short and on one line.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static partial class DocumentPath
+internal static partial class DocumentPath
 {
     private const int NameLengthMax = 64;
 

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
-namespace Swim.Core.Workflows.Documents;
+namespace Swim.Core.Workflows;
 
 /// <summary>The result of parsing a JSON or YAML document: either the tree, or the first error. Exactly one of the two is set.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DocumentReading
+internal sealed record DocumentReading
 {
     /// <summary>Creates the result for a document that was parsed successfully.</summary>
     public DocumentReading(DocumentNode root) => Root = root;

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Workflows.Documents;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Resolves the path in a <c>run</c> field, which refers to another document. The result is relative to the directory of the submitted
 /// document, and is the name under which the client sends the referenced document.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class IncludedPath
+internal static class IncludedPath
 {
     /// <summary>
     /// Resolves the path <paramref name="written"/>, which appears in the document <paramref name="from"/>. For the submitted document

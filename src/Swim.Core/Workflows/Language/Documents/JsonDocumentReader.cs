@@ -1,16 +1,14 @@
-using System.ComponentModel;
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 
-namespace Swim.Core.Workflows.Documents;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Parses RFC 8259 JSON into a <see cref="DocumentNode"/> tree, within the limits of <see cref="DocumentLimits"/>. It rejects comments,
 /// trailing commas, duplicate names and unpaired surrogates. Invalid input never causes an exception.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class JsonDocumentReader
+internal static class JsonDocumentReader
 {
     /// <summary>Returns the tree, or the first error with its location.</summary>
     public static DocumentReading Read(ReadOnlySpan<byte> utf8)

@@ -1,14 +1,12 @@
 using System.Buffers;
-using System.ComponentModel;
 
-namespace Swim.Core.Workflows.Documents;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Estimates how much memory JSON will take once it is parsed, without parsing it. The length alone is misleading, because a list of small
 /// numbers grows fiftyfold.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class JsonSize
+internal static class JsonSize
 {
     /// <summary>The memory that one value or name takes in a tree, in addition to its characters.</summary>
     public const int OfValue = 112;

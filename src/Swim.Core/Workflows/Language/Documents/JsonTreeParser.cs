@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Workflows.Documents;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Builds a <c>DocumentNode</c> tree in one pass of <c>Utf8JsonReader</c>, and tracks the line, column and path for error messages.

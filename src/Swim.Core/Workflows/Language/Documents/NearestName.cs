@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Workflows.Documents;
+namespace Swim.Core.Workflows;
 
 /// <summary>Finds the name that the author of a typo probably meant, by Levenshtein distance, for "Did you mean" suggestions.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class NearestName
+internal static class NearestName
 {
     private const string Opening = " Did you mean '";
     private const string Closing = "'?";

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Workflows.Documents;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Compares strings in the order of their UTF-8 bytes, which canonical JSON uses for names. This differs from ordinal UTF-16 order only
 /// when a surrogate is compared with U+E000 to U+FFFF.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Utf8Order : IComparer<string>
+internal sealed class Utf8Order : IComparer<string>
 {
     private Utf8Order()
     {

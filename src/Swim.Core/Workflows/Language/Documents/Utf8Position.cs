@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
 
-namespace Swim.Core.Workflows.Documents;
+namespace Swim.Core.Workflows;
 
 /// <summary>Locates errors in UTF-8 text.</summary>
 internal static class Utf8Position

@@ -1,6 +1,4 @@
-using System.ComponentModel;
-
-namespace Swim.Core.Workflows.Documents;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// An error message, or a part of one, with an optional "Did you mean" suggestion. The suggestion is kept separately so that clients can
@@ -8,8 +6,7 @@ namespace Swim.Core.Workflows.Documents;
 /// </summary>
 /// <param name="Text">The message without the suggestion.</param>
 /// <param name="Meant">The suggested name, or an empty string if there is none.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Wording(string Text, string Meant = "")
+internal sealed record Wording(string Text, string Meant = "")
 {
     /// <summary>True if there is neither text nor a suggestion.</summary>
     public bool IsEmpty => Text.Length == 0 && Meant.Length == 0;

@@ -1,8 +1,4 @@
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions.Syntax;
-using Swim.Core.Workflows.Expressions.Values;
-
-namespace Swim.Core.Workflows.Expressions;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// A parsed expression in CEL, the Common Expression Language, as described in docs/reference/expressions.md. Documents use expressions in
@@ -11,9 +7,9 @@ namespace Swim.Core.Workflows.Expressions;
 /// </summary>
 internal sealed class Expression
 {
-    private readonly Term _root;
+    private readonly SyntaxNode _root;
 
-    private Expression(Term root, IReadOnlyList<ExpressionVariable> variables) => (_root, Variables) = (root, variables);
+    private Expression(SyntaxNode root, IReadOnlyList<ExpressionVariable> variables) => (_root, Variables) = (root, variables);
 
     /// <summary>The distinct variables that the expression uses, in the order of their first use.</summary>
     public IReadOnlyList<ExpressionVariable> Variables { get; }
@@ -32,7 +28,7 @@ internal sealed class Expression
         try
         {
             var names = new NameResolver();
-            var root = new Parser(new TokenReader(Lexer.Read(text)), names).ReadAll();
+            var root = new ExpressionParser(new TokenReader(Lexer.Read(text)), names).ReadAll();
             return new Expression(root, [.. names.Variables]);
         }
         catch (ExpressionException exception)

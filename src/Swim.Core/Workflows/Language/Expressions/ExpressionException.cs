@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Expressions;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Aborts the parsing or evaluation of an expression. It is thrown at most once per call, and <see cref="Expression"/> always catches it.

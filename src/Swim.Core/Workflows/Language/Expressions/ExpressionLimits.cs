@@ -1,4 +1,4 @@
-namespace Swim.Core.Workflows.Expressions;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The limits on the size and cost of an expression. Evaluation cost is measured in steps. All nodes must use the same limits and the same

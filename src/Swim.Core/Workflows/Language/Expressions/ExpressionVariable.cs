@@ -1,4 +1,4 @@
-namespace Swim.Core.Workflows.Expressions;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Identifies a variable that an expression uses. For example, <c>$OUTPUT[build]</c> is ("OUTPUT", "build"), and <c>$INPUT</c> is ("INPUT",

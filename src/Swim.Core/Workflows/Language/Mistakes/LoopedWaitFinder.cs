@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Expressions;
 
 namespace Swim.Core.Workflows;
 

@@ -1,5 +1,3 @@
-using Swim.Core.Workflows.Expressions.Syntax;
-
 namespace Swim.Core.Workflows;
 
 /// <summary>

@@ -1,6 +1,3 @@
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-
 namespace Swim.Core.Workflows;
 
 /// <summary>

@@ -1,9 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Reading;
 
 namespace Swim.Core.Workflows;
 

@@ -1,10 +1,6 @@
-using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Reading;
 
 namespace Swim.Core.Workflows;
 
@@ -12,8 +8,7 @@ namespace Swim.Core.Workflows;
 /// Finds constructs in a valid document that are right in some documents and wrong in others, such as a variable in quotes. Unlike
 /// <c>WorkflowMistakes</c>, they don't prevent a submission.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class WorkflowWarnings
+internal static class WorkflowWarnings
 {
     /// <summary>
     /// Returns the warnings for a definition that was read from a submitted document. The stored form isn't suitable, because it loses the

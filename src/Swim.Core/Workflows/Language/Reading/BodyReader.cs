@@ -1,7 +1,4 @@
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Reads the body of a workflow or of a child workflow (such as a loop or stage) from a document: its lists of tasks and its output.

@@ -1,7 +1,4 @@
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Reads a task's <c>compensate</c> field, which defines the task that reverses its effect. The compensation is compiled to the body of a
@@ -46,7 +43,7 @@ internal sealed class CompensationReader(ReadingContext context)
 
         // `Split` moves `if_unknown` out of `fields`, because it is a setting of the child workflow and not of its task.
         var bodyFields = fields.Split(["if_unknown"]);
-        var defaults = new TaskDefaults(new RetryDraft(DefaultAttempts, null, null), Scheduling.Default, null);
+        var defaults = new TaskDefaults(new RetryDraft(DefaultAttempts, null, null), SchedulingSettings.Default, null);
         var reader = new BodyReader(context, defaults, bodyFields, referenced);
         return context.WithScope(
             Scope.Undo | Scope.Expressions,

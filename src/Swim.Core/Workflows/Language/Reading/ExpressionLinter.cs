@@ -1,8 +1,6 @@
 using System.Text.RegularExpressions;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions.Syntax;
 
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>A comparison of <c>$STATE[task]</c> with a string literal in an expression.</summary>
 internal readonly record struct StateTest(string Task, bool IsEqual, string State);

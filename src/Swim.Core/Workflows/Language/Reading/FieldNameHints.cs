@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Maps field names from other workflow engines and everyday language to Swim's own, so that the error for an unknown field can say what to

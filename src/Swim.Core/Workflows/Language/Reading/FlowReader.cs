@@ -1,8 +1,4 @@
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions;
-
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Reads a task's control flow fields from a document: <c>depends_on</c>, <c>run_if</c>, <c>when</c> and <c>until</c>. Every task that

@@ -1,8 +1,4 @@
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions;
-
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Reads the loops, groups and stages of a document. Each is compiled to a single control task (a task that the engine completes itself)

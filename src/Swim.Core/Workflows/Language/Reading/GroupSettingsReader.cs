@@ -1,9 +1,6 @@
 using System.Globalization;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions.Functions;
 
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Reads the settings of a loop, group or stage, which determine when its child workflow is complete and which result the parent's task

@@ -1,16 +1,13 @@
-using System.ComponentModel;
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Records which paths in a workflow's input were examined while its document was validated, and what was found there. Another input with
 /// the same types at those paths produces the same definition, so a cached definition can be reused for it. An instance is thread-safe once
 /// validation has finished.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class InputQuestions
+internal sealed class InputQuestions
 {
     // For each path, the number of steps that exist in the input, and the type of the value that they lead to.
     private readonly List<(IReadOnlyList<string> Path, int Steps, string Kind)> _lookups = [];

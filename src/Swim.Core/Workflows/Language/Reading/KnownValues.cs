@@ -1,8 +1,6 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Infers the shapes of the values that references point into, from a submitted document and its input, before anything runs. Validation

@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Reads a task's <c>concurrency</c> and <c>rate</c> fields. A limit without a key uses the name of the task's tool as its key.

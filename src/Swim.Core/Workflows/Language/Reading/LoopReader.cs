@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Reads <c>foreach</c>, <c>matrix</c> or <c>replicas</c>, and converts it to the arguments of the <c>flow:run</c> task that runs the loop.

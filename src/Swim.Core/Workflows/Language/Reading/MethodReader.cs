@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Control;
-
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Reads a task's <c>replay</c> field, which marks its tool as a workflow method (C# code that is replayed from a journal). It also rejects

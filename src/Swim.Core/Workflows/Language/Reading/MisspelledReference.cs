@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Detects text that was meant as a reference but has the wrong syntax, such as <c>$OUTPUT.a.x</c>, <c>$Output[a]</c>,

@@ -1,11 +1,8 @@
 using System.Globalization;
 using System.Text;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Gives typed access to the fields of one object in a workflow document, such as a task or its <c>retry</c> settings. Field names are

@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Builds the error message for a reference whose path can never exist, with a suggestion of what the author probably meant.

@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Limits the work of reading a document beyond a single pass over it, so that a small document can't keep a node busy. The extra work

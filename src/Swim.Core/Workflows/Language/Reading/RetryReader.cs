@@ -1,7 +1,6 @@
 using System.Globalization;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>The retry settings as a document specifies them, before defaults are applied. Each is null if it isn't specified.</summary>
 internal readonly record struct RetryDraft(int? MaxAttempts, TimeSpan? Backoff, TimeSpan? MaxBackoff)

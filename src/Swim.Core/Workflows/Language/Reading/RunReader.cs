@@ -1,8 +1,6 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Reads a task's <c>run</c> field, which runs another document as a child workflow. The other document is either inline or referenced by
@@ -34,7 +32,7 @@ internal sealed class RunReader(ReadingContext context, TaskDefaults defaults)
             File = isFile ? IncludedPath.Of(context.File, location.Node.Value) : context.File,
             Consistency = context.Consistency,
         };
-        var inherited = Scheduling.Default with { Priority = defaults.Scheduling.Priority };
+        var inherited = SchedulingSettings.Default with { Priority = defaults.Scheduling.Priority };
         var root = isFile ? Load(location, inner) : location;
         var body = root is null ? null : WorkflowReader.ReadWorkflow(inner, root.Value, null, GroupKind.Run, inherited);
         context.RequireFormat(inner.Format);

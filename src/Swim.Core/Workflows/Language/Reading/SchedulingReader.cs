@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Reads the scheduling fields of a document, such as priority, fairness and placement. A workflow can set them for all its tasks, and each
@@ -22,7 +20,7 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskDependen
     /// Reads the workflow's own settings. Its keys must not refer to outputs, because they apply to every task, and a task can't depend on
     /// itself.
     /// </summary>
-    public static Scheduling ReadForWorkflow(ReadingContext context, ObjectFields fields, ObjectFields? errorHandling, Scheduling defaults)
+    public static SchedulingSettings ReadForWorkflow(ReadingContext context, ObjectFields fields, ObjectFields? errorHandling, SchedulingSettings defaults)
     {
         var dependencies = new List<TaskDependency>();
         var reader = new SchedulingReader(context, dependencies);
@@ -36,7 +34,7 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskDependen
     /// <summary>
     /// Reads a task's settings. If they equal <paramref name="inherited"/>, that instance is returned, to save memory in large workflows.
     /// </summary>
-    public Scheduling ReadForTask(ObjectFields fields, Scheduling inherited, TaskDraft task)
+    public SchedulingSettings ReadForTask(ObjectFields fields, SchedulingSettings inherited, TaskDraft task)
     {
         var settings = Read(fields, task.AtMostOnce ? inherited with { IsPreemptible = false } : inherited);
         if (new LimitReader(context, this, task.Need.Tool).Read(fields) is { Count: > 0 } limits)
@@ -55,7 +53,7 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskDependen
             context.Invalid(fields.Location, "A preempted task runs again, which 'at_most_once' forbids: remove it or 'preemptible'.");
         if (settings.Placement.Fallback == Fallback.Retry && task.Retry.MaxAttempts < 2)
             context.Invalid(fields.Location, "'fallback: retry' needs more than one attempt: add retry: { max_attempts: 5 } to the task.");
-        if (settings != Scheduling.Default) context.RequireFormat(DocumentFormat.SchedulingSettings);
+        if (settings != SchedulingSettings.Default) context.RequireFormat(DocumentFormat.SchedulingSettings);
         return settings == inherited ? inherited : settings;
     }
 
@@ -74,7 +72,7 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskDependen
         return key;
     }
 
-    private Scheduling Read(ObjectFields fields, Scheduling inherited) => inherited with
+    private SchedulingSettings Read(ObjectFields fields, SchedulingSettings inherited) => inherited with
     {
         Priority = fields.Choice<Priority>("priority") ?? inherited.Priority,
         IsPreemptible = fields.Boolean("preemptible") ?? inherited.IsPreemptible,

@@ -1,7 +1,4 @@
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>Specifies what the strings in the current part of a document may use, in addition to task outputs and the input.</summary>
 [Flags]

@@ -1,7 +1,4 @@
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Handles <c>depends_on</c> entries that name a task in another stage. Such a dependency waits for that whole stage, which may succeed

@@ -1,10 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Expressions;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Converts a string in a submitted document to the stored syntax for references, variables, secrets and expressions. Nodes of every

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Control;
 
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// A task as it was read from a document, before the IDs of its dependencies are resolved to indexes. <c>TaskGraphBuilder</c> turns drafts
@@ -30,7 +29,7 @@ internal sealed record TaskDraft(
     bool StrictFencing)
 {
     /// <summary>The scheduling settings, with the workflow's defaults applied.</summary>
-    public Scheduling Scheduling { get; init; } = Scheduling.Default;
+    public SchedulingSettings Scheduling { get; init; } = SchedulingSettings.Default;
 
     /// <summary>The value for <see cref="TaskDefinition.Compensation"/>.</summary>
     public WorkflowDefinition? Compensation { get; init; }

@@ -1,7 +1,4 @@
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Builds a <c>WorkflowDefinition</c> from the task drafts of one document or child workflow. It resolves their dependencies, and reports

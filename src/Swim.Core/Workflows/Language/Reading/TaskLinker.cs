@@ -1,7 +1,4 @@
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Resolves the task IDs in dependencies to indexes, for one document or child workflow. It reports duplicate IDs, unknown tasks, tasks

@@ -1,14 +1,12 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The settings that a document specifies for all its tasks: <c>error_handling</c>, the workflow's scheduling fields, and the fields of
 /// <c>defaults</c>.
 /// </summary>
-internal sealed record TaskDefaults(RetryDraft Retry, Scheduling Scheduling, ObjectFields? Fields);
+internal sealed record TaskDefaults(RetryDraft Retry, SchedulingSettings Scheduling, ObjectFields? Fields);
 
 /// <summary>
 /// Reads one element of a document's <c>tasks</c> list into a <c>TaskDraft</c>, and delegates to the readers for loops, tools, waits and so

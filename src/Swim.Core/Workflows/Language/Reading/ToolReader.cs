@@ -1,9 +1,6 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Reads a task's <c>tool</c> and <c>arguments</c> from a document. It checks the arguments against the signature of a built-in tool, or

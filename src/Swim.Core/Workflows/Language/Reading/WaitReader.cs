@@ -1,8 +1,6 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Workflows.Reading;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Reads a task's <c>wait_for</c> field, and converts it to the arguments of a <see cref="ControlTools.Wait"/> task. Tasks that the values

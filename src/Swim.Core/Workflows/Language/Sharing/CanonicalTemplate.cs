@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Sharing;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Produces the canonical bytes of a job's definition from a cached template, by substituting the labels and the concurrency key. Jobs of

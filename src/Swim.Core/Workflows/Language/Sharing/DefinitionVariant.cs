@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
 
-namespace Swim.Core.Workflows.Sharing;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The labels and the concurrency key in which a stored definition differs from a shared one. Either may be null. Splitting them off lets a

@@ -1,8 +1,6 @@
 using System.Text.Json;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Reading;
 
-namespace Swim.Core.Workflows.Sharing;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Locates the parts of a JSON workflow document that vary among the jobs of one handler: the labels, and one literal concurrency key (the

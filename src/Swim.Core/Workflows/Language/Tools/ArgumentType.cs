@@ -1,16 +1,12 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Workflows.Tools;
+namespace Swim.Core.Workflows;
 
 /// <summary>The type that an argument of a built-in tool must have.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ArgumentType
+internal enum ArgumentType
 {
     /// <summary>Any JSON value.</summary>
     Any,

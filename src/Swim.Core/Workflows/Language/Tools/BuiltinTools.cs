@@ -1,18 +1,15 @@
-using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Workflows.Tools;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Implements the <c>builtin:</c> tools, which need nothing but their arguments. They are pure functions, so they produce the same bytes on
 /// every node and in the simulator. A delay is returned as part of the outcome, and the host does the waiting. Invalid arguments never
 /// cause an exception.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class BuiltinTools
+internal static class BuiltinTools
 {
     // Error: TASK_FAILED (tool). A task, such as `builtin:fail`, failed without a more specific code.
     // Remedy: See the message.

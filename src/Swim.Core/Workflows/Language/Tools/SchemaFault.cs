@@ -1,13 +1,9 @@
-using System.ComponentModel;
-using Swim.Core.Workflows.Reading;
-
-namespace Swim.Core.Workflows.Tools;
+namespace Swim.Core.Workflows;
 
 /// <summary>Describes a part of a task's arguments that violates the JSON Schema of its tool.</summary>
 /// <param name="Steps">The path to the value, as member names (strings) and element indexes (integers).</param>
 /// <param name="Message">The error message.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SchemaFault(IReadOnlyList<object> Steps, string Message)
+internal sealed record SchemaFault(IReadOnlyList<object> Steps, string Message)
 {
     /// <summary>The name that <see cref="Message"/> suggests at its end, or an empty string if no name is similar.</summary>
     public string Suggestion { get; init; } = "";

@@ -1,16 +1,12 @@
 using Swim.Core.Primitives;
-using System.ComponentModel;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Workflows.Tools;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Lists the tools that are built into the nodes, with their parameters and the shapes of their outputs. Documents are validated against
 /// this list, which is the same on every node of a version.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ToolCatalog
+internal static class ToolCatalog
 {
     /// <summary>Returns <c>value</c>.</summary>
     public const string Echo = "builtin:echo";

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-using Swim.Core.Primitives;
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.Primitives;
 
-namespace Swim.Core.Workflows.Tools;
+namespace Swim.Core.Workflows;
 
 /// <summary>The error codes that an attempt of any tool can fail with.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ToolFailureCode
+internal static class ToolFailureCode
 {
     // Error: INVALID_ARGUMENT (attempt). The arguments don't match the handler or tool.
     // Remedy: Enqueue the work again with correct arguments, or deploy a handler that accepts them.
@@ -37,8 +34,7 @@ public static class ToolFailureCode
 /// The result of running a tool: an output or a failure, which the host reports after <see cref="Delay"/>. Because the delay is data, a
 /// real node can wait on a clock and the simulator in virtual time. An output never exceeds <see cref="WorkflowLimits.ResultBytesMax"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ToolOutcome
+internal sealed record ToolOutcome
 {
     /// <summary>The maximum length of a failure's code.</summary>
     public const int CodeLengthMax = 64;

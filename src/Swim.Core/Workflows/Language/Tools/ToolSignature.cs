@@ -1,22 +1,18 @@
-using System.ComponentModel;
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Workflows.Tools;
+namespace Swim.Core.Workflows;
 
 /// <summary>One parameter of a built-in tool.</summary>
 /// <param name="Name">The parameter's name in <c>arguments</c>.</param>
 /// <param name="Type">The type that the argument must have.</param>
 /// <param name="IsRequired">True if the argument must be present.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ToolParameter(string Name, ArgumentType Type, bool IsRequired);
+internal sealed record ToolParameter(string Name, ArgumentType Type, bool IsRequired);
 
 /// <summary>Describes an invalid or missing argument of a built-in tool.</summary>
 /// <param name="Parameter">The argument's name, or null if the error is a missing argument.</param>
 /// <param name="Inner">The index or name of the invalid element within the argument, or null if the argument itself is invalid.</param>
 /// <param name="Message">A message that says what is wrong and how to fix it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ArgumentFault(string? Parameter, string? Inner, string Message)
+internal sealed record ArgumentFault(string? Parameter, string? Inner, string Message)
 {
     /// <summary>The name that <see cref="Message"/> suggests at its end, or an empty string if no name is similar.</summary>
     public string Suggestion { get; init; } = "";
@@ -28,8 +24,7 @@ public sealed record ArgumentFault(string? Parameter, string? Inner, string Mess
 /// </summary>
 /// <param name="Tool">The tool's full name, such as <c>builtin:echo</c>.</param>
 /// <param name="Parameters">The parameters, in the order of the documentation.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ToolSignature(string Tool, IReadOnlyList<ToolParameter> Parameters)
+internal sealed record ToolSignature(string Tool, IReadOnlyList<ToolParameter> Parameters)
 {
     /// <summary>
     /// The shape of the output, as far as it is known in advance. It is null if the tool returns its argument <c>value</c>.

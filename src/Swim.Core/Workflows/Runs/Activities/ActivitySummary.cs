@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
-using Swim.Core.Workflows;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Activities;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Summarizes what the tasks of one open workflow are doing, excluding its child workflows. The activities rank in this order: running,

@@ -1,6 +1,6 @@
 using Swim.Core.Contract;
 
-namespace Swim.Core.Runs.Activities;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// What a workflow is doing, such as running or retrying, together with the time that <see cref="RunBrief"/> shows for it. <c>DueMs</c> is

@@ -1,10 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Activities;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// What a workflow is doing, including its child workflows and compensations. Lists and views show the highest-ranking activity in that

@@ -1,11 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The outcome of a control task, which is a task that the planner runs itself, such as a loop or a wait. The outcome is either canonical

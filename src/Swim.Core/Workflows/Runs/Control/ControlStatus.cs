@@ -1,11 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The thing that a running control task is waiting for. A control task is one that the planner runs itself, without an executor.

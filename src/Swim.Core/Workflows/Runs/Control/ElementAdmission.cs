@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Decides which elements (iterations) of a loop may run under the loop's <c>max_concurrency</c>. Elements that are in progress stay

@@ -1,7 +1,6 @@
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Tracks the outcomes of a workflow's elements. In a loop, an element is one iteration, whose tasks have consecutive indexes. In any other

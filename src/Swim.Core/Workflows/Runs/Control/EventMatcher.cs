@@ -1,11 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Workflows;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Finds the event (signal) that completes a <c>wait_for</c> task. Events are stored as cells of a mailbox, which is the top-level workflow

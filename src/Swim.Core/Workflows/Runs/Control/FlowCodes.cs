@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The error codes and standard failures of control flow: conditions, waits, loops, child workflows and rollbacks. Users see these codes as

@@ -1,4 +1,4 @@
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The outcome of a task or a loop element, as the tasks that depend on it see it. Unlike <c>TaskState</c>, it distinguishes the reasons

@@ -1,9 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <content>The part that reads the results of a child workflow, such as the elements (iterations) of a loop.</content>
 internal sealed partial class FlowValueResolver

@@ -1,12 +1,7 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Sagas;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Resolves the references and expressions in a workflow document, such as a task's arguments or its <c>when</c> condition. One instance

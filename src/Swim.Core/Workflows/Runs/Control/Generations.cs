@@ -1,7 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Workflows;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Relates the generations of a task. A finished task runs again only as a new generation: for another round of <c>until</c>, after a

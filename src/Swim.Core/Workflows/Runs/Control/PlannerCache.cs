@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The in-memory indexes that the planner keeps for one run, to avoid repeated work. Nothing here is stored or replicated, and all of it
@@ -29,7 +29,7 @@ internal sealed class PlannerCache
     /// The sorted entries of the workflow's history. <c>Version</c> is the highest change counter in the workflow's tree at the time of
     /// sorting, so the entries are outdated once it differs.
     /// </summary>
-    public (long Version, History.HistoryEntryRef[] Entries) History { get; set; }
+    public (long Version, HistoryEntryRef[] Entries) History { get; set; }
 
     /// <summary>
     /// For a child workflow, its version and the timestamp of its parent task's status when the planner last compared the two.

@@ -1,8 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>Enforces a loop's <c>max_concurrency</c> after a manual retry.</summary>
 /// <remarks>

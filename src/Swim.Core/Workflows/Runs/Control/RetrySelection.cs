@@ -1,12 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// A task that a manual retry reopens. If <paramref name="KeepsChild"/> is true, the task keeps its child workflow, and the failed tasks

@@ -1,10 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Sagas;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Decides whether a task may start, must wait or is skipped, based on the outcomes of the other tasks in its workflow. It keeps counts for

@@ -1,10 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Detects task statuses that no correct planner could have written. Such a status is still merged, so that replicas converge. But the

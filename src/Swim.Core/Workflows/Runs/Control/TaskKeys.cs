@@ -1,10 +1,9 @@
 using System.Globalization;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Control;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Computes the idempotency keys of tasks. In a child workflow, a key is derived from the path of tasks, rounds and loop elements that

@@ -1,12 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Reading;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>A task, together with the workflow or child workflow that contains it.</summary>
 internal sealed record FoundTask(WorkflowCells Cells, TaskDefinition Task)

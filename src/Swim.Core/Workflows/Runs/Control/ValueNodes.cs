@@ -1,11 +1,9 @@
 using System.Collections;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Creates and navigates the <c>DocumentNode</c> values that are computed while expressions are evaluated. These values don't come from a

@@ -1,7 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Control;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The context in which the variables of an expression are looked up: a workflow, and usually one of its tasks. Without a task, only the

@@ -1,15 +1,9 @@
 using System.Text;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.History;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Translates one cell (a replicated value) into entries of its workflow's history. A cell yields up to two entries: the start of an

@@ -1,11 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.History;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Refers to one entry of a workflow's history by its cell. A cell can yield two entries, the start of an attempt and its outcome.

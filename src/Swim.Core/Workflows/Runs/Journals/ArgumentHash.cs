@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Hashes the arguments of a call that a workflow method makes, from which the call's idempotency key is derived. The <c>swim-extra</c>

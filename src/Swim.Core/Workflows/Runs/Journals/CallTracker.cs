@@ -1,6 +1,6 @@
-using Swim.Core.Cells;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Tracks the planner's pending work for the calls (steps) of one workflow method run. Each call runs as a child workflow, and is

@@ -1,8 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Finds the delegated tools of a workflow method: those that its steps may use although the submitter has no grant for them. A tool is

@@ -1,13 +1,12 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The consensus log of one workflow method run, as far as this node has received it. Each entry refers to its predecessor, and competing
 /// planners can create several branches. This class links the entries that have arrived completely, finds the committed branch, and tracks
-/// the highest term (Paxos ballot). A commit marker is a <c>FirmEntry</c> cell, which says that a quorum has confirmed an entry. Some
+/// the highest term (Paxos ballot). A commit marker is a <c>CommitMarker</c> cell, which says that a quorum has confirmed an entry. Some
 /// entries are never committed. An entry's rank is its term, followed by its number.
 /// </summary>
 internal sealed class EntryChain
@@ -28,7 +27,7 @@ internal sealed class EntryChain
     public EntryChain(WorkflowCells run)
     {
         _run = run;
-        CellKind[] kinds = [CellKind.Term, CellKind.JournalEntry, CellKind.FirmEntry];
+        CellKind[] kinds = [CellKind.Term, CellKind.JournalEntry, CellKind.CommitMarker];
         foreach (var cell in kinds.SelectMany(run.OfKind)) OnCell(cell.Key);
     }
 
@@ -65,8 +64,8 @@ internal sealed class EntryChain
     {
         if (key.Kind == CellKind.Term) Term = Term.Max(Term, Term.Of(key.Subkey));
         if (key.Kind == CellKind.JournalEntry && !_linked.ContainsKey(key.Subkey)) _unlinked.Add(key.Subkey);
-        if (key.Kind == CellKind.FirmEntry) OnCommitMarker(key.Subkey);
-        _hasNewCells |= key.Kind is CellKind.JournalEntry or CellKind.FirmEntry or CellKind.Chunk;
+        if (key.Kind == CellKind.CommitMarker) OnCommitMarker(key.Subkey);
+        _hasNewCells |= key.Kind is CellKind.JournalEntry or CellKind.CommitMarker or CellKind.Chunk;
     }
 
     /// <summary>Links the entries that have arrived since the last call, and updates the committed branch.</summary>
@@ -85,7 +84,7 @@ internal sealed class EntryChain
 
     public bool IsCommitted(JournalEntry entry) => entry.Number <= _committed.Count && _committed[entry.Number - 1] == entry;
 
-    private CommittedEntry MarkerAt(Subkey key) => CommittedEntry.Of(_run.Find(CellKind.FirmEntry, key)!);
+    private CommittedEntry MarkerAt(Subkey key) => CommittedEntry.Of(_run.Find(CellKind.CommitMarker, key)!);
 
     private void OnCommitMarker(Subkey key)
     {
@@ -126,7 +125,7 @@ internal sealed class EntryChain
     private void SwitchBranch(int sharedCount)
     {
         _committed.RemoveRange(sharedCount, _committed.Count - sharedCount);
-        _unresolvedMarkers.UnionWith(_run.OfKind(CellKind.FirmEntry).Select(static cell => cell.Key.Subkey));
+        _unresolvedMarkers.UnionWith(_run.OfKind(CellKind.CommitMarker).Select(static cell => cell.Key.Subkey));
         _lost.Clear();
         HasForked = false;
     }

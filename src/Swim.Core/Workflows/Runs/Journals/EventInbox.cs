@@ -1,7 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Matches the events (signals) that a workflow method hasn't received yet with the method's open waits. Events of one name are delivered

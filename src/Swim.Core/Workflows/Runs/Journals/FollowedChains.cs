@@ -1,9 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Finds the run that stands for a followed chain: a series of runs of a workflow method that counts as one piece of work. A run of such a

@@ -1,15 +1,13 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Detects and reports a fork: a workflow method's journal in which two different branches were committed. That can only happen if
 /// consensus is violated, for example by lost disks. The whole tree of workflows then halts until an operator intervenes, because one
-/// branch might refund an order that the other has shipped. A <c>FirmEntry</c> cell records that a journal entry was committed.
+/// branch might refund an order that the other has shipped. A <c>CommitMarker</c> cell records that a journal entry was committed.
 /// </summary>
 internal static class Forks
 {
@@ -63,7 +61,7 @@ internal static class Forks
 
         // A marker's subkey holds the two halves of the forked child's ID.
         var children = markers.Take(ForkReport.ShownMax + 1).Select(static cell => new WorkflowId(cell.Key.Subkey.A, cell.Key.Subkey.B));
-        var latestMs = markers.Concat(run.OfKind(CellKind.FirmEntry)).Max(static cell => cell.Timestamp.PhysicalMs);
+        var latestMs = markers.Concat(run.OfKind(CellKind.CommitMarker)).Max(static cell => cell.Timestamp.PhysicalMs);
         return report with
         {
             Fork = new ForkReport(StepsOf(run, winningBranch), StepsOf(run, chain.Lost), [.. children]).Truncate(ForkReport.ShownMax),

@@ -1,7 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>The stages in which a planner hands a workflow method's run over to its successor, in order.</summary>
 internal enum HandoverStage : byte

@@ -1,12 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The in-memory state of one run of a workflow method: its consensus log (<c>Chain</c>), the <c>Journal</c> that follows from the
@@ -37,10 +34,10 @@ internal sealed class MethodRun(WorkflowCells run, TaskDefinition task)
     };
 
     /// <summary>
-    /// True if the run's own journal has forked. A fork requires commit markers (<c>FirmEntry</c> cells) of two terms, so most runs don't
+    /// True if the run's own journal has forked. A fork requires commit markers (<c>CommitMarker</c> cells) of two terms, so most runs don't
     /// need their chain to be built.
     /// </summary>
-    public bool HasForked => (_chain is not null || run.OfKind(CellKind.FirmEntry).Skip(1).Any()) && Chain.HasForked;
+    public bool HasForked => (_chain is not null || run.OfKind(CellKind.CommitMarker).Skip(1).Any()) && Chain.HasForked;
 
     /// <summary>True from a manual retry until the journal has recorded that retry.</summary>
     public bool IsRetryPending => run.Generation > 0 && run.Generation > Journal.Generation && !HasTaskEnded;
@@ -103,7 +100,7 @@ internal sealed class MethodRun(WorkflowCells run, TaskDefinition task)
         _chain?.OnCell(key);
         _journal?.OnCell(key);
         if (key.Kind == CellKind.ForcedCancel) Invalidate();
-        return key.Kind is CellKind.Term or CellKind.JournalEntry or CellKind.FirmEntry or CellKind.Chunk or CellKind.Event
+        return key.Kind is CellKind.Term or CellKind.JournalEntry or CellKind.CommitMarker or CellKind.Chunk or CellKind.Event
             or CellKind.ForcedCancel or CellKind.Successor or CellKind.Delivery;
     }
 

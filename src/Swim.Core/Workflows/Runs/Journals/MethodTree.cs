@@ -1,12 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Sagas;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
+using Swim.Core.Contract;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Extension members that locate a workflow within the tree of a workflow method. Each call that a method makes is a step, which runs as a

@@ -1,7 +1,6 @@
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Writes and recognizes the error of a run that is blocked because its submitter lacks a grant. The error has no field for the tool, and

@@ -1,9 +1,8 @@
 using MessagePack;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Remembers the event IDs that a chain of runs has received most recently, so that a repeated signal is recognized after the workflow

@@ -1,8 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The calls with compensations that a workflow method has made to serve one request. They form a saga of their own, which is kept if the

@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Keys;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Extension members that relate the runs of a chain. A workflow method that runs indefinitely continues as a new run, its successor, and

@@ -1,10 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Determines what to mask when a workflow is displayed. The sensitive paths come from the headers and the journals of the workflow and its

@@ -1,8 +1,8 @@
-using Swim.Core.Cells.Journals;
-using Swim.Core.Contract.Journals;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>The state of a step, as the workflow method has seen it.</summary>
 internal enum StepState : byte

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Extracts the arguments to display from the canonical JSON input of a workflow method's call. It removes the <c>swim-extra</c> member,

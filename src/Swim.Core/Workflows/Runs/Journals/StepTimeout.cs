@@ -1,9 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
-using Swim.Core.Workflows;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Journals;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Describes a step that has exceeded its time limit over all attempts. That limit is the <c>timeout</c> of the child workflow that runs

@@ -1,10 +1,8 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Keys;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Relates the workflows that share a job key. Each call (a client's enqueue or cancel request) has a call ID, which contains a time and

@@ -1,9 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Keys;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Caches whether a workflow has started its work. Of the workflows that share a job key, only one may start, and the planner checks that

@@ -1,8 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Sagas;
+namespace Swim.Core.Workflows;
 
 /// <summary>Identifies an effect within its top-level workflow, by its saga and its idempotency key.</summary>
 internal readonly record struct EffectId(ulong Saga, ulong Key) : IComparable<EffectId>

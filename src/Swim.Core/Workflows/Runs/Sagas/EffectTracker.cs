@@ -1,9 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Sagas;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Tracks the pending compensations (undos) of a top-level workflow and its whole tree. An effect is what a task with <c>compensate</c>

@@ -1,9 +1,8 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Sagas;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Builds the API's view of a top-level workflow's rollbacks: how many compensations (undos) are done, pending or failed, and which effects

@@ -1,10 +1,7 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Workflows.Control;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Sagas;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Extension members that relate a workflow to the sagas of its tree. A saga is a set of effects that roll back together. The top-level

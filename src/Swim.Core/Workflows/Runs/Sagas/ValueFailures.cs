@@ -1,9 +1,6 @@
-using Swim.Core.Cells;
-using Swim.Core.Runs.Control;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.State;
 
-namespace Swim.Core.Runs.Sagas;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Recognizes the failures of a compensation that a value has caused: its arguments are invalid or too large, or its result can't be

@@ -1,10 +1,7 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// A protocol that makes a claim safe while several nodes may believe that they plan its task. Each task has exactly one guard, and each

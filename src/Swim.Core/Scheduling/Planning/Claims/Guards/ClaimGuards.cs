@@ -1,4 +1,4 @@
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>A planner's instance of each <see cref="ClaimGuard"/>.</summary>
 internal sealed class ClaimGuards(Unguarded unguarded, ExclusiveGuard exclusive, LeaseGuard lease, TermGuard term)

@@ -1,11 +1,9 @@
-using Swim.Core.Cells;
-using Swim.Core.Planning.Holds;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Gives one node the right to claim an attempt of an <c>at_most_once</c> task, however many nodes believe that they plan it.
@@ -140,7 +138,7 @@ internal sealed class ExclusiveGuard(TurnContext turn, RunWriter writes, HeldDec
 
     private bool AreRivalsOverdue(NextAttempt next) =>
         turn.Now.Since(holds.Find(next.Cells.Id, next.Task.Index, DecisionKind.Claim)!.Check.PassedTicks!.Value)
-        >= turn.Settings.AnswerPatience;
+        >= turn.Settings.AnswerTimeout;
 
     private ChosenSlot? Unreserve(TaskRef task)
     {

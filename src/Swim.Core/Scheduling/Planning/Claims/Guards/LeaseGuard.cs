@@ -1,12 +1,10 @@
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Majority;
-using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Claims an attempt of a workflow with <c>consistency: majority</c> only under a lease from most of its voters, and dispatches it only

@@ -1,15 +1,10 @@
-using Swim.Core.Cells;
-using Swim.Core.Consensus;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Holds;
-using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Dispatches a step (call) or compensation of a workflow method only after a quorum of the run's owners has confirmed its claim, so that

@@ -1,8 +1,7 @@
-using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 
-namespace Swim.Core.Planning.Claims;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Claims an attempt without asking another node. The dispatch waits only for this node's log, like every output of a turn. If two planners

@@ -2,7 +2,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Limits.RateStarts;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Keeps a second copy of the starts in a ledger. A limit's owner copies its starts to one other node, and every other node sends its

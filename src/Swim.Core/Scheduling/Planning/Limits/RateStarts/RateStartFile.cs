@@ -1,6 +1,6 @@
-using Swim.Core.Storage;
+using Swim.Core.State;
 
-namespace Swim.Core.Planning.Limits.RateStarts;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The file in which a host keeps the recent starts of rate limits across restarts. It is separate from the log, so that older releases

@@ -3,10 +3,10 @@ using System.Buffers.Binary;
 using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Storage;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Limits.RateStarts;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Encodes the content of <see cref="RateStartFile"/>, which is a sequence of blocks. Each block has a length, a checksum, and some starts

@@ -1,7 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Planning.Limits.RateStarts;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The attempts that this node knows to have started under rate limits with long periods, and that still count. A node keeps the starts

@@ -2,7 +2,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 
-namespace Swim.Core.Planning.Limits.RateStarts;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Asks the host to add bytes to its <see cref="RateStartFile"/>, or to replace the file's content. Nothing waits for the write.

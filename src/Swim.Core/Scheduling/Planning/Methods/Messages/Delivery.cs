@@ -1,9 +1,8 @@
 using System.Text;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Planning.Methods.Messages;
+namespace Swim.Core.Scheduling;
 
 /// <summary>What the <c>MessageCourier</c> must do after a reply.</summary>
 internal enum DeliveryAction

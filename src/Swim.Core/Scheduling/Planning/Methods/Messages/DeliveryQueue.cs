@@ -1,8 +1,8 @@
-using Swim.Core.Cells.Journals;
 using Swim.Core.Contract;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Methods.Messages;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The messages of one workflow method's run that a planner is delivering in one term. Messages to the same recipient form a lane, in

@@ -1,12 +1,10 @@
 using System.Globalization;
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Claims;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Methods.Messages;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Builds the commands that carry one message of a workflow method. They are derived from the committed journal alone, so every planner

@@ -1,15 +1,10 @@
-using Swim.Core.Cells;
-using Swim.Core.Cells.Journals;
-using Swim.Core.Consensus;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
-using Swim.Core.Planning.Control;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Runs;
-using Swim.Core.Runs.Journals;
+using Swim.Core.State;
+using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Methods.Messages;
+namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Delivers the messages that workflow methods send to other workflows: signals, requests and submissions. The sender's planner does this

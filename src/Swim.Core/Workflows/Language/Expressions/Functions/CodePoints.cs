@@ -1,4 +1,4 @@
-namespace Swim.Core.Workflows.Expressions.Functions;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Measures and indexes strings in Unicode code points, as the expression language CEL requires, whereas .NET uses UTF-16 code units.

@@ -1,10 +1,8 @@
 using System.Globalization;
 using System.Text;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions.Values;
 
-namespace Swim.Core.Workflows.Expressions.Functions;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The type conversion functions of the expression language (CEL), such as <c>int</c>, <c>string</c> and <c>json</c>. Each function charges

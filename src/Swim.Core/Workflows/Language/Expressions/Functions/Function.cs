@@ -1,7 +1,4 @@
-using Swim.Core.Workflows.Expressions.Matching;
-using Swim.Core.Workflows.Expressions.Values;
-
-namespace Swim.Core.Workflows.Expressions.Functions;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// A built-in function of the expression language, with the types that each parameter accepts. The call <c>x.f(y)</c> is the same as

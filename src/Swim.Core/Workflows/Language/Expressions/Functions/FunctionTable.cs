@@ -1,4 +1,4 @@
-namespace Swim.Core.Workflows.Expressions.Functions;
+namespace Swim.Core.Workflows;
 
 /// <summary>Lists all built-in functions of the expression language, so that the parser can look them up by name.</summary>
 internal static class FunctionTable

@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Expressions.Values;
-
-namespace Swim.Core.Workflows.Expressions.Functions;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The functions of CEL's math extension, for the expression language. IEEE 754 specifies each of their results exactly, so every node

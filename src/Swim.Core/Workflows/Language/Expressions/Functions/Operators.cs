@@ -1,7 +1,4 @@
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions.Values;
-
-namespace Swim.Core.Workflows.Expressions.Functions;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Implements the operators of the expression language that evaluate all their operands, which excludes <c>&amp;&amp;</c>, <c>||</c> and

@@ -1,9 +1,7 @@
 using System.Globalization;
 using System.Text;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions.Values;
 
-namespace Swim.Core.Workflows.Expressions.Functions;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Performs one call of the expression function <c>format</c>, the printf-style function of CEL's string extension. All output is charged

@@ -1,7 +1,6 @@
 using System.Text;
-using Swim.Core.Workflows.Expressions.Values;
 
-namespace Swim.Core.Workflows.Expressions.Functions;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The string functions of the expression language: those of CEL and its string extension, and <c>lines</c>. Indexes count Unicode code

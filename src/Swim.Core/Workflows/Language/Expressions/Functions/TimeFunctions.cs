@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Expressions.Values;
-
-namespace Swim.Core.Workflows.Expressions.Functions;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The functions of the expression language that create timestamps and durations, and extract their parts. Only fixed offsets are supported

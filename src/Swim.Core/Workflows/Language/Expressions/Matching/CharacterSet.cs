@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Expressions.Values;
-
-namespace Swim.Core.Workflows.Expressions.Matching;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// A character class in a regular expression: the code points that one <c>PatternState</c> accepts. Case is ignored only for ASCII, because

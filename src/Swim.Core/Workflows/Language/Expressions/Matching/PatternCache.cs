@@ -1,7 +1,4 @@
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions.Values;
-
-namespace Swim.Core.Workflows.Expressions.Matching;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Compiles and caches the regular expressions of one evaluation. Nothing is shared between evaluations, so the cost in steps never depends

@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Expressions.Values;
-
-namespace Swim.Core.Workflows.Expressions.Matching;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Compiles a regular expression in RE2 syntax, which CEL requires, to the automaton that <c>PatternMatcher</c> runs. Syntax errors are

@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Expressions.Values;
-
-namespace Swim.Core.Workflows.Expressions.Matching;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Searches a string for a compiled regular expression, for the expression function <c>matches</c>. It follows all paths through the

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Swim.Core.Workflows.Expressions.Matching;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Reads the characters, character classes and repetition counts of a regular expression for <c>PatternCompiler</c>. After an error, it

@@ -1,4 +1,4 @@
-namespace Swim.Core.Workflows.Expressions.Matching;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// One state in the automaton of a regular expression. A state either consumes one character from <c>Characters</c>, checks an

@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Expressions.Functions;
-
-namespace Swim.Core.Workflows.Expressions.Syntax;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Checks the name and the number of arguments of a function call while an expression is parsed, and builds the call's syntax node.
@@ -18,20 +16,20 @@ internal static class CallBinder
     }
 
     /// <summary>Binds a call of the form <c>f(x, y)</c>. The name must be known.</summary>
-    public static Term BindGlobal(Token name, Term[] arguments)
+    public static SyntaxNode BindGlobal(Token name, SyntaxNode[] arguments)
     {
         // In has(a.b), the last lookup is replaced by a test of whether the field exists.
-        if (name.Text == "has" && arguments is [ChainTerm { Links: [.. var path, IndexLink last] } chain])
-            return new ChainTerm(chain.First, [.. path, new HasLink(last.At, last.Key)]);
+        if (name.Text == "has" && arguments is [ChainNode { Links: [.. var path, IndexLink last] } chain])
+            return new ChainNode(chain.First, [.. path, new HasLink(last.At, last.Key)]);
         var link = Bind(name, [.. arguments.Skip(1)], arguments.Length, receiverCount: 0);
-        return new ChainTerm(arguments[0], [link]);
+        return new ChainNode(arguments[0], [link]);
     }
 
     /// <summary>Binds a call of the form <c>x.f(y)</c>. The name must be known.</summary>
-    public static ChainLink BindMethod(Token name, Term[] arguments) => Bind(name, arguments, arguments.Length, receiverCount: 1);
+    public static ChainLink BindMethod(Token name, SyntaxNode[] arguments) => Bind(name, arguments, arguments.Length, receiverCount: 1);
 
     // argumentCount is the number of arguments in the parentheses. receiverCount is 1 for x.f(y), and 0 for f(x, y).
-    private static ChainLink Bind(Token name, Term[] otherArguments, int argumentCount, int receiverCount)
+    private static ChainLink Bind(Token name, SyntaxNode[] otherArguments, int argumentCount, int receiverCount)
     {
         if (name.Text == "has") throw name.Error("has() takes one field, as in has($INPUT.name)");
         if (name.Text == "default")

@@ -1,10 +1,7 @@
-using Swim.Core.Workflows.Expressions.Functions;
-using Swim.Core.Workflows.Expressions.Values;
-
-namespace Swim.Core.Workflows.Expressions.Syntax;
+namespace Swim.Core.Workflows;
 
 /// <summary>
-/// One operation in a <see cref="ChainTerm"/> of an expression, such as <c>+ 2</c>, <c>[0]</c> or <c>.size()</c>. It is applied to the
+/// One operation in a <see cref="ChainNode"/> of an expression, such as <c>+ 2</c>, <c>[0]</c> or <c>.size()</c>. It is applied to the
 /// value that the chain has produced so far. <c>At</c> is its index in the expression's text, for error messages.
 /// </summary>
 internal abstract record ChainLink(int At)
@@ -22,7 +19,7 @@ internal sealed record UnaryLink(int At, string Symbol) : ChainLink(At)
 }
 
 /// <summary>An arithmetic or comparison operator with its right operand.</summary>
-internal sealed record BinaryLink(int At, string Symbol, Term Right) : ChainLink(At)
+internal sealed record BinaryLink(int At, string Symbol, SyntaxNode Right) : ChainLink(At)
 {
     public override Value Apply(Value value, EvaluationContext evaluation)
     {
@@ -35,7 +32,7 @@ internal sealed record BinaryLink(int At, string Symbol, Term Right) : ChainLink
 /// The operator <c>||</c> or <c>&amp;&amp;</c>. <c>Decisive</c> is the operand value that determines the result, which is true for
 /// <c>||</c>. As CEL specifies, that value on either side wins even over an error on the other side.
 /// </summary>
-internal sealed record LogicLink(int At, bool Decisive, Term Right) : ChainLink(At)
+internal sealed record LogicLink(int At, bool Decisive, SyntaxNode Right) : ChainLink(At)
 {
     public override bool HandlesErrors => true;
 
@@ -49,7 +46,7 @@ internal sealed record LogicLink(int At, bool Decisive, Term Right) : ChainLink(
 }
 
 /// <summary>An index or field access, <c>[key]</c> or <c>.name</c>.</summary>
-internal sealed record IndexLink(int At, Term Key) : ChainLink(At)
+internal sealed record IndexLink(int At, SyntaxNode Key) : ChainLink(At)
 {
     public override Value Apply(Value value, EvaluationContext evaluation)
     {
@@ -59,7 +56,7 @@ internal sealed record IndexLink(int At, Term Key) : ChainLink(At)
 }
 
 /// <summary>The last access in a <c>has()</c> macro, which tests whether the field exists.</summary>
-internal sealed record HasLink(int At, Term Key) : ChainLink(At)
+internal sealed record HasLink(int At, SyntaxNode Key) : ChainLink(At)
 {
     public override Value Apply(Value value, EvaluationContext evaluation)
     {
@@ -74,7 +71,7 @@ internal sealed record HasLink(int At, Term Key) : ChainLink(At)
 }
 
 /// <summary>The <c>default()</c> macro, which replaces a null or a missing field with the fallback.</summary>
-internal sealed record DefaultLink(int At, Term Fallback) : ChainLink(At)
+internal sealed record DefaultLink(int At, SyntaxNode Fallback) : ChainLink(At)
 {
     public override bool HandlesErrors => true;
 
@@ -83,7 +80,7 @@ internal sealed record DefaultLink(int At, Term Fallback) : ChainLink(At)
 }
 
 /// <summary>A function call whose first argument is the chain's value.</summary>
-internal sealed record CallLink(int At, Function Function, Term[] OtherArguments) : ChainLink(At)
+internal sealed record CallLink(int At, Function Function, SyntaxNode[] OtherArguments) : ChainLink(At)
 {
     public override Value Apply(Value value, EvaluationContext evaluation)
     {

@@ -1,8 +1,4 @@
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions.Matching;
-using Swim.Core.Workflows.Expressions.Values;
-
-namespace Swim.Core.Workflows.Expressions.Syntax;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Holds the mutable state of one evaluation of an <c>Expression</c>: its budget, and the values of variables. The syntax tree itself is
@@ -25,10 +21,10 @@ internal sealed class EvaluationContext(
     /// <summary>Returns the value of a variable such as <c>$INPUT</c>, which is read on first use.</summary>
     public Value Variable(int slot) => _variables[slot] ??= Value.Of(readVariable(variables[slot]), Budget);
 
-    public Value Evaluate(Term term)
+    public Value Evaluate(SyntaxNode node)
     {
         Budget.Spend(1);
-        return term.Evaluate(this);
+        return node.Evaluate(this);
     }
 
     /// <summary>If the value is an error without a position, sets its position in the expression's text. Returns the value.</summary>

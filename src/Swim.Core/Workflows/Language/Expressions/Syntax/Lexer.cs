@@ -1,7 +1,6 @@
 using System.Text;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Workflows.Expressions.Syntax;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Splits an expression into tokens. It also checks the expression's length and nesting depth without recursion, so that the recursive

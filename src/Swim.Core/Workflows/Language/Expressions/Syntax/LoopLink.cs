@@ -1,13 +1,11 @@
-using Swim.Core.Workflows.Expressions.Values;
-
-namespace Swim.Core.Workflows.Expressions.Syntax;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Evaluates one of CEL's looping macros, such as <c>all</c>, <c>filter</c> or <c>map</c>, over a list or map. A single loop variable is
 /// the list's element or the map's key. With two (<c>HasKey</c>), the first is the index or key, and the second is the element. The
 /// variables are stored from <c>Slot</c> on, and <c>Body</c> is evaluated for each element that meets <c>Condition</c>.
 /// </summary>
-internal sealed record LoopLink(int At, LoopMacro Macro, int Slot, bool HasKey, Term? Condition, Term Body) : ChainLink(At)
+internal sealed record LoopLink(int At, LoopMacro Macro, int Slot, bool HasKey, SyntaxNode? Condition, SyntaxNode Body) : ChainLink(At)
 {
     public override Value Apply(Value value, EvaluationContext evaluation)
     {

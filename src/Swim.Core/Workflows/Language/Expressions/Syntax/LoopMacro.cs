@@ -1,4 +1,4 @@
-namespace Swim.Core.Workflows.Expressions.Syntax;
+namespace Swim.Core.Workflows;
 
 /// <summary>Specifies how a looping macro combines the results for the elements.</summary>
 internal enum LoopKind

@@ -1,7 +1,4 @@
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Expressions.Values;
-
-namespace Swim.Core.Workflows.Expressions.Syntax;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Assigns numbered slots to variables while an expression is parsed, so that evaluation needs no lookups by name. It handles both document
@@ -26,19 +23,19 @@ internal sealed class NameResolver
     /// <summary>Removes a loop's variables when the loop's scope ends.</summary>
     public void EndScope(int firstSlot) => _locals.RemoveRange(firstSlot, _locals.Count - firstSlot);
 
-    public Term? Find(string word) => word switch
+    public SyntaxNode? Find(string word) => word switch
     {
-        "true" or "false" => new LiteralTerm(word == "true"),
-        "null" => new LiteralTerm(new NullValue()),
-        _ => _locals.LastIndexOf(word) is >= 0 and var slot ? new LocalTerm(slot) : null,
+        "true" or "false" => new LiteralNode(word == "true"),
+        "null" => new LiteralNode(new NullValue()),
+        _ => _locals.LastIndexOf(word) is >= 0 and var slot ? new LocalNode(slot) : null,
     };
 
-    public Term ResolveVariable(Token token)
+    public SyntaxNode ResolveVariable(Token token)
     {
         var parts = token.Text[1..].Split('[', ']');
         var variable = new ExpressionVariable(parts[0], parts.ElementAtOrDefault(1));
         if (!Variables.Contains(variable)) Variables.Add(variable);
-        return new VariableTerm(Variables.IndexOf(variable));
+        return new VariableNode(Variables.IndexOf(variable));
     }
 
     /// <summary>Returns the error for an unknown name that was just consumed, with the most specific hint that applies.</summary>

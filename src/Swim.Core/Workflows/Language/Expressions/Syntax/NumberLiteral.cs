@@ -1,7 +1,6 @@
 using System.Globalization;
-using Swim.Core.Workflows.Expressions.Values;
 
-namespace Swim.Core.Workflows.Expressions.Syntax;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Parses the number literals of an expression. A minus sign is parsed as part of the literal, because the smallest 64-bit integer has no

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Swim.Core.Workflows.Expressions.Syntax;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Scans and decodes the string literals of an expression. As in CEL, a string is enclosed in one or three quotes of either kind, and has

@@ -1,4 +1,4 @@
-namespace Swim.Core.Workflows.Expressions.Syntax;
+namespace Swim.Core.Workflows;
 
 /// <summary>A cursor over the tokens of an expression, for the parser. Reading past the end keeps returning the end token.</summary>
 internal sealed class TokenReader(List<Token> tokens)

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 
-namespace Swim.Core.Workflows.Expressions.Values;
+namespace Swim.Core.Workflows;
 
 /// <summary>A duration in an expression. It is stored in nanoseconds, so its range is about 292 years in either direction.</summary>
 internal sealed class DurationValue(long nanos) : Value

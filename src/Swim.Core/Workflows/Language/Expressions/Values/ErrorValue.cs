@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Expressions.Values;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// An evaluation error, represented as a value because CEL ignores some errors: <c>1 / 0 == 1 || true</c> is true. An error is never stored

@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Expressions.Values;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// A list in an expression. It either holds computed values, or wraps a <c>DocumentNode</c> and converts only the elements that are

@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Expressions.Values;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// A map in an expression. It either holds computed entries, or wraps a <c>DocumentNode</c>. The entries are sorted by key, because their

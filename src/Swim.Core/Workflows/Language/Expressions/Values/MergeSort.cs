@@ -1,4 +1,4 @@
-namespace Swim.Core.Workflows.Expressions.Values;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// A stable merge sort for the expression evaluator. Each comparison is charged to the budget, so the number of comparisons must be the

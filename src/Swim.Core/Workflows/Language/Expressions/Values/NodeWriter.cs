@@ -1,7 +1,6 @@
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Workflows.Expressions.Values;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Converts the result of an expression to a <c>DocumentNode</c>, and charges the budget for its size. A value that occurs several times is

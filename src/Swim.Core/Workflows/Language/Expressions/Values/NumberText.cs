@@ -1,8 +1,7 @@
 using System.Globalization;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
 
-namespace Swim.Core.Workflows.Expressions.Values;
+namespace Swim.Core.Workflows;
 
 /// <summary>Converts between the text of JSON numbers and the int and double values of expressions.</summary>
 internal static class NumberText

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Swim.Core.Workflows.Expressions.Values;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Converts an expression value that is neither a list nor a map to a string. A number that came from JSON keeps all its digits.

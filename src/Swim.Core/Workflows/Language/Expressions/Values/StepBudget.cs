@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Expressions.Values;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Limits the time and memory of one evaluation of an expression. Every operation charges a deterministic number of steps, and does so in

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Swim.Core.Workflows.Expressions.Values;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// A timestamp in an expression, between the years 1 and 9999. It is stored as nanoseconds since the start of the year 1 in UTC, and is

@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Expressions.Values;
+namespace Swim.Core.Workflows;
 
 /// <summary>The base type of the run-time values in a CEL expression. <see cref="ValueOrder"/> compares them.</summary>
 internal abstract class Value

@@ -1,4 +1,4 @@
-namespace Swim.Core.Workflows.Expressions.Values;
+namespace Swim.Core.Workflows;
 
 /// <summary>The type of a value in an expression, or the set of types that a parameter accepts.</summary>
 [Flags]

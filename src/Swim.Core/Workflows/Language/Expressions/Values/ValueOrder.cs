@@ -1,6 +1,4 @@
-using Swim.Core.Workflows.Documents;
-
-namespace Swim.Core.Workflows.Expressions.Values;
+namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Defines equality and ordering for the values in expressions, and charges the budget for comparisons. Ints and doubles are compared by

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 
 namespace Swim.Core.Workflows;
@@ -7,11 +6,10 @@ namespace Swim.Core.Workflows;
 /// A task's scheduling settings, which determine when and where it gets a slot (the capacity to run one task). Keys are stored as written,
 /// so they may contain unresolved references.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Scheduling
+internal sealed record SchedulingSettings
 {
     /// <summary>The settings of a task that specifies none.</summary>
-    public static readonly Scheduling Default = new();
+    public static readonly SchedulingSettings Default = new();
 
     /// <summary>The task's configured priority.</summary>
     public Priority Priority { get; init; } = Priority.Normal;
@@ -36,8 +34,7 @@ public sealed record Scheduling
 }
 
 /// <summary>The urgency of a task. Lower values run first.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum Priority : byte
+internal enum Priority : byte
 {
     /// <summary>The highest priority. A task never reaches it by waiting.</summary>
     Critical = 0,
@@ -56,8 +53,7 @@ public enum Priority : byte
 }
 
 /// <summary>A task's fairness key and weight. Within one priority, the keys take turns in proportion to their weights.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Fairness(string Key, int Weight = 1)
+internal sealed record Fairness(string Key, int Weight = 1)
 {
     /// <summary>The maximum weight.</summary>
     public const int WeightMax = 1_000;
@@ -71,8 +67,7 @@ public sealed record Fairness(string Key, int Weight = 1)
 /// <param name="Max">The number of attempts that may run at once or, for a rate limit, start within the period.</param>
 /// <param name="Period">The period of a rate limit, or zero for a concurrency limit.</param>
 /// <param name="OnLimit">What happens to a task that would exceed the limit.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Limit(string Key, int Max, TimeSpan Period, OnLimit OnLimit)
+internal sealed record Limit(string Key, int Max, TimeSpan Period, OnLimit OnLimit)
 {
     /// <summary>The maximum value of <see cref="Max"/>.</summary>
     public const int CountMax = 100_000;
@@ -106,8 +101,7 @@ public sealed record Limit(string Key, int Max, TimeSpan Period, OnLimit OnLimit
 }
 
 /// <summary>What happens to a task if its limit has been reached.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum OnLimit : byte
+internal enum OnLimit : byte
 {
     /// <summary>The task waits.</summary>
     Queue = 0,

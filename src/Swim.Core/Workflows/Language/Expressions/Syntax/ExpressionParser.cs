@@ -1,36 +1,36 @@
-namespace Swim.Core.Workflows.Expressions.Syntax;
+namespace Swim.Core.Workflows;
 
 /// <summary>
-/// Parses the tokens of a CEL expression into a tree of <c>Term</c> nodes, by recursive descent. It recurses only into brackets, whose
+/// Parses the tokens of a CEL expression into a tree of <c>SyntaxNode</c> nodes, by recursive descent. It recurses only into brackets, whose
 /// depth the lexer has limited. Anything that repeats without brackets, such as a series of operators, is parsed by a loop into one flat
 /// node.
 /// </summary>
-internal sealed class Parser(TokenReader tokens, NameResolver names)
+internal sealed class ExpressionParser(TokenReader tokens, NameResolver names)
 {
     // The binary operators, from the lowest precedence to the highest.
     private static readonly string[][] OperatorsByPrecedence =
         [["||"], ["&&"], ["==", "!=", "<", "<=", ">", ">=", "in"], ["+", "-"], ["*", "/", "%"]];
 
-    public Term ReadAll()
+    public SyntaxNode ReadAll()
     {
-        var term = ReadExpression();
-        return tokens.Next.Kind == TokenKind.End ? term : throw tokens.Unexpected("an operator");
+        var node = ReadExpression();
+        return tokens.Next.Kind == TokenKind.End ? node : throw tokens.Unexpected("an operator");
     }
 
-    private Term ReadExpression()
+    private SyntaxNode ReadExpression()
     {
-        var branches = new List<(Term, int, Term)>();
-        var term = ReadBinary(0);
+        var branches = new List<(SyntaxNode, int, SyntaxNode)>();
+        var node = ReadBinary(0);
         while (tokens.Next.Text == "?")
         {
-            branches.Add((term, tokens.Take().At, ReadBinary(0)));
+            branches.Add((node, tokens.Take().At, ReadBinary(0)));
             tokens.Expect(":");
-            term = ReadBinary(0);
+            node = ReadBinary(0);
         }
-        return branches.Count == 0 ? term : new ConditionalTerm([.. branches], term);
+        return branches.Count == 0 ? node : new ConditionalNode([.. branches], node);
     }
 
-    private Term ReadBinary(int level)
+    private SyntaxNode ReadBinary(int level)
     {
         if (level == OperatorsByPrecedence.Length) return ReadUnary();
         var (first, links) = (ReadBinary(level + 1), new List<ChainLink>());
@@ -41,10 +41,10 @@ internal sealed class Parser(TokenReader tokens, NameResolver names)
                 ? new LogicLink(symbol.At, Decisive: symbol.Text == "||", right)
                 : new BinaryLink(symbol.At, symbol.Text, right));
         }
-        return ChainTerm.Of(first, links);
+        return ChainNode.Of(first, links);
     }
 
-    private Term ReadUnary()
+    private SyntaxNode ReadUnary()
     {
         var prefixOperators = new Stack<ChainLink>();
 
@@ -55,7 +55,7 @@ internal sealed class Parser(TokenReader tokens, NameResolver names)
         while (tokens.Next.Text is "." or "[") links.Add(tokens.TryTake(".") ? ReadMember() : ReadIndex());
 
         // The links apply in order: first the member accesses, and then the prefix operators, from the innermost to the outermost.
-        return ChainTerm.Of(first, [.. links, .. prefixOperators]);
+        return ChainNode.Of(first, [.. links, .. prefixOperators]);
     }
 
     private IndexLink ReadIndex() => new(tokens.Take().At, ReadUntil("]"));
@@ -63,7 +63,7 @@ internal sealed class Parser(TokenReader tokens, NameResolver names)
     private ChainLink ReadMember()
     {
         var name = tokens.ExpectWord("the name of a field");
-        if (!tokens.TryTake("(")) return new IndexLink(name.At, new LiteralTerm(name.Text));
+        if (!tokens.TryTake("(")) return new IndexLink(name.At, new LiteralNode(name.Text));
         CallBinder.CheckKnown(name);
         return LoopMacro.Find(name.Text) is { } macro ? ReadLoop(name, macro) : CallBinder.BindMethod(name, ReadMany(ReadExpression, ")"));
     }
@@ -84,24 +84,24 @@ internal sealed class Parser(TokenReader tokens, NameResolver names)
 
         // filter(x, p) is evaluated like map(x, p, x).
         return macro.Kind == LoopKind.Filter
-            ? new LoopLink(name.At, macro, slot, HasKey: false, terms[0], new LocalTerm(slot))
+            ? new LoopLink(name.At, macro, slot, HasKey: false, terms[0], new LocalNode(slot))
             : new LoopLink(name.At, macro, slot, HasKey: count == 2, terms.Length == 2 ? terms[0] : null, terms[^1]);
     }
 
-    private Term ReadPrimary() => tokens.Next.Kind switch
+    private SyntaxNode ReadPrimary() => tokens.Next.Kind switch
     {
-        TokenKind.Number => new LiteralTerm(NumberLiteral.Read(tokens.Take(), negative: false)),
-        TokenKind.String => new LiteralTerm(StringLiteral.Read(tokens.Take())),
+        TokenKind.Number => new LiteralNode(NumberLiteral.Read(tokens.Take(), negative: false)),
+        TokenKind.String => new LiteralNode(StringLiteral.Read(tokens.Take())),
         TokenKind.Variable => names.ResolveVariable(tokens.Take()),
         TokenKind.Word => ReadWord(tokens.Take()),
-        _ when tokens.TryTake("-") => new LiteralTerm(NumberLiteral.Read(tokens.Take(), negative: true)),
+        _ when tokens.TryTake("-") => new LiteralNode(NumberLiteral.Read(tokens.Take(), negative: true)),
         _ when tokens.TryTake("(") => ReadUntil(")"),
-        _ when tokens.TryTake("[") => new ListTerm(ReadMany(ReadExpression, "]")),
-        _ when tokens.Next.Text == "{" => new MapTerm(tokens.Take().At, ReadMany(() => (ReadUntil(":"), ReadExpression()), "}")),
+        _ when tokens.TryTake("[") => new ListNode(ReadMany(ReadExpression, "]")),
+        _ when tokens.Next.Text == "{" => new MapNode(tokens.Take().At, ReadMany(() => (ReadUntil(":"), ReadExpression()), "}")),
         _ => throw tokens.Unexpected("a value"),
     };
 
-    private Term ReadWord(Token word)
+    private SyntaxNode ReadWord(Token word)
     {
         if (tokens.Next.Text != "(")
         {
@@ -115,11 +115,11 @@ internal sealed class Parser(TokenReader tokens, NameResolver names)
         return CallBinder.BindGlobal(word, ReadMany(ReadExpression, ")"));
     }
 
-    private Term ReadUntil(string close)
+    private SyntaxNode ReadUntil(string close)
     {
-        var term = ReadExpression();
+        var node = ReadExpression();
         tokens.Expect(close);
-        return term;
+        return node;
     }
 
     private T[] ReadMany<T>(Func<T> read, string close)

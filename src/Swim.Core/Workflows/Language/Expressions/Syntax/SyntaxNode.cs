@@ -1,39 +1,37 @@
-using Swim.Core.Workflows.Expressions.Values;
-
-namespace Swim.Core.Workflows.Expressions.Syntax;
+namespace Swim.Core.Workflows;
 
 /// <summary>A node in the syntax tree of a parsed CEL expression. Nodes are immutable, and evaluate to a <c>Value</c>.</summary>
-internal abstract record Term
+internal abstract record SyntaxNode
 {
     /// <summary>Evaluates the node. Call it only through <see cref="EvaluationContext.Evaluate"/>, which charges the budget.</summary>
     public abstract Value Evaluate(EvaluationContext evaluation);
 }
 
-internal sealed record LiteralTerm(Value Value) : Term
+internal sealed record LiteralNode(Value Value) : SyntaxNode
 {
     public override Value Evaluate(EvaluationContext evaluation) => Value;
 }
 
 /// <summary>A document variable, such as <c>$INPUT</c> or <c>$OUTPUT[task]</c>.</summary>
-internal sealed record VariableTerm(int Slot) : Term
+internal sealed record VariableNode(int Slot) : SyntaxNode
 {
     public override Value Evaluate(EvaluationContext evaluation) => evaluation.Variable(Slot);
 }
 
 /// <summary>The variable of a looping macro, such as <c>x</c> in <c>list.all(x, x &gt; 0)</c>.</summary>
-internal sealed record LocalTerm(int Slot) : Term
+internal sealed record LocalNode(int Slot) : SyntaxNode
 {
     public override Value Evaluate(EvaluationContext evaluation) => evaluation.Locals[Slot];
 }
 
 /// <summary>A list literal.</summary>
-internal sealed record ListTerm(Term[] Items) : Term
+internal sealed record ListNode(SyntaxNode[] Items) : SyntaxNode
 {
     public override Value Evaluate(EvaluationContext evaluation) => ListValue.Collect(Items.Select(evaluation.Evaluate), evaluation.Budget);
 }
 
 /// <summary>A map literal. <c>At</c> is its index in the expression's text, for error messages.</summary>
-internal sealed record MapTerm(int At, (Term Key, Term Value)[] Entries) : Term
+internal sealed record MapNode(int At, (SyntaxNode Key, SyntaxNode Value)[] Entries) : SyntaxNode
 {
     public override Value Evaluate(EvaluationContext evaluation)
     {
@@ -51,7 +49,7 @@ internal sealed record MapTerm(int At, (Term Key, Term Value)[] Entries) : Term
 }
 
 /// <summary>A series of conditional operators, such as <c>a ? b : c ? d : e</c>.</summary>
-internal sealed record ConditionalTerm((Term If, int At, Term Then)[] Branches, Term Otherwise) : Term
+internal sealed record ConditionalNode((SyntaxNode If, int At, SyntaxNode Then)[] Branches, SyntaxNode Otherwise) : SyntaxNode
 {
     public override Value Evaluate(EvaluationContext evaluation)
     {
@@ -69,9 +67,9 @@ internal sealed record ConditionalTerm((Term If, int At, Term Then)[] Branches, 
 /// A value followed by operations that are applied in order, such as <c>a.b[0].f()</c> or <c>1 + 2 - 3</c>. The operations are a flat list,
 /// so a long chain can't overflow the stack.
 /// </summary>
-internal sealed record ChainTerm(Term First, ChainLink[] Links) : Term
+internal sealed record ChainNode(SyntaxNode First, ChainLink[] Links) : SyntaxNode
 {
-    public static Term Of(Term first, List<ChainLink> links) => links.Count == 0 ? first : new ChainTerm(first, [.. links]);
+    public static SyntaxNode Of(SyntaxNode first, List<ChainLink> links) => links.Count == 0 ? first : new ChainNode(first, [.. links]);
 
     public override Value Evaluate(EvaluationContext evaluation)
     {

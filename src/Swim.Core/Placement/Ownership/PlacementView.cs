@@ -1,11 +1,8 @@
-using System.ComponentModel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
-using Swim.Core.Ring;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 
-namespace Swim.Core.Ownership;
+namespace Swim.Core.Placement;
 
 /// <summary>
 /// This node's view, at one moment, of which members own and plan each bucket. It combines the hash ring, which includes all members that
@@ -17,8 +14,7 @@ namespace Swim.Core.Ownership;
 /// members as temporary stand-ins if too few are. The first acting owner is the planner, which schedules the bucket's workflows. An instance
 /// is immutable except for its caches, and must be used by one thread only.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Placement
+internal sealed class PlacementView
 {
     private readonly NodeId[]?[] _actingOwnersCache = new NodeId[]?[Buckets.CountOfAll];
     private readonly MembersSnapshot _members;
@@ -27,7 +23,7 @@ public sealed class Placement
     private SortedSet<NodeId> _flapping = [];
     private IReadOnlyDictionary<NodeId, BucketSet> _missingBucketsByMember = NoMissingBuckets;
 
-    private Placement(NodeId self, MembersSnapshot members, BucketMap map, Connectivity? connectivity = null)
+    private PlacementView(NodeId self, MembersSnapshot members, BucketMap map, Connectivity? connectivity = null)
     {
         Self = self;
         Map = map;
@@ -96,20 +92,20 @@ public sealed class Placement
         members.Members.Values.FirstOrDefault(static member => member.IsOnRing && member.Meta.CentreShare > 0);
 
     /// <summary>Builds the placement for <paramref name="members"/>, with a ring that is up to date with them.</summary>
-    public static Placement Build(ulong clusterId, int replicas, NodeId self, MembersSnapshot members, Placement? previous) =>
+    public static PlacementView Build(ulong clusterId, int replicas, NodeId self, MembersSnapshot members, PlacementView? previous) =>
         Build(clusterId, replicas, self, members, RingOf(self, members), previous);
 
     /// <summary>
     /// Builds the placement for <paramref name="members"/> with the given <paramref name="ring"/>, which must be ordered by ID and may lag
     /// behind the members. The map of <paramref name="previous"/> is reused if the ring hasn't changed.
     /// </summary>
-    public static Placement Build(
-        ulong clusterId, int replicas, NodeId self, MembersSnapshot members, RingMember[] ring, Placement? previous)
+    public static PlacementView Build(
+        ulong clusterId, int replicas, NodeId self, MembersSnapshot members, RingMember[] ring, PlacementView? previous)
     {
         var map = previous is not null && previous.Map.Members.SequenceEqual(ring)
             ? previous.Map
             : BucketMap.Build(clusterId, ring, replicas);
-        return new Placement(self, members, map);
+        return new PlacementView(self, members, map);
     }
 
     /// <summary>
@@ -125,7 +121,7 @@ public sealed class Placement
     /// Returns a placement in which the given members can't write, because their clock is wrong or their disk is full. They still store
     /// their buckets, but they aren't acting owners.
     /// </summary>
-    public Placement WithOff(IEnumerable<NodeId> off)
+    public PlacementView WithOff(IEnumerable<NodeId> off)
     {
         SortedSet<NodeId> set = [.. off];
         return set.SetEquals(_readOnlyMembers) ? this : Copy(set, _flapping);
@@ -135,7 +131,7 @@ public sealed class Placement
     /// Returns a placement in which the given members are still copying the given buckets. They remain acting owners of those buckets, but
     /// rank behind the home owners that have a complete copy.
     /// </summary>
-    internal Placement WithMissingBuckets(IReadOnlyDictionary<NodeId, BucketSet> missingBuckets) =>
+    internal PlacementView WithMissingBuckets(IReadOnlyDictionary<NodeId, BucketSet> missingBuckets) =>
         ReferenceEquals(missingBuckets, _missingBucketsByMember)
             ? this
             : new(Self, _members, Map, Connectivity)
@@ -145,7 +141,7 @@ public sealed class Placement
                 _missingBucketsByMember = missingBuckets,
             };
 
-    private Placement Copy(SortedSet<NodeId> off, SortedSet<NodeId> flapping) => new(Self, _members, Map, Connectivity)
+    private PlacementView Copy(SortedSet<NodeId> off, SortedSet<NodeId> flapping) => new(Self, _members, Map, Connectivity)
     {
         _readOnlyMembers = off,
         _flapping = flapping,
@@ -156,7 +152,7 @@ public sealed class Placement
     /// Returns a placement in which the given members are flapping, which means that they repeatedly die and return. They keep their
     /// buckets, but run new tasks only if no other member can.
     /// </summary>
-    public Placement WithFlapping(SortedSet<NodeId> flapping) =>
+    public PlacementView WithFlapping(SortedSet<NodeId> flapping) =>
         HasFlapping(flapping) ? this : Copy(_readOnlyMembers, flapping);
 
     /// <summary>Returns true if exactly these members are flapping.</summary>
