@@ -120,6 +120,8 @@ define_checks() {
   done
 
   for name in upgrade upgrade-entities to-tls; do define_check release "$name" chaos/run.sh "$name" --older "$LAST_RELEASE"; done
+  define_check release upgrade-stopped chaos/run.sh upgrade-stopped --older 5b071e7c
+  define_check release upgrade-refused chaos/run.sh upgrade-refused --older 989e76d1
   for name in scale polyglot; do define_check release "$name" chaos/run.sh "$name"; done
   for name in tcp-blocked tcp-inbound mtu-black-hole cut-pair clock-tls; do define_check release "$name" chaos/run.sh "$name"; done
   define_check release aspire tests/integration/aspire/run.sh

@@ -139,8 +139,12 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         End();
     }
 
-    /// <summary>Returns false until this node has joined, and for a sender that was removed and hasn't rejoined.</summary>
-    public bool AcceptsMessagesFrom(NodeId node) => _turn.Placement is not null && !IsRemoved(node);
+    /// <summary>
+    /// Returns false until this node has joined, for a sender that was removed and hasn't rejoined, and for a sender below the cluster's
+    /// level. The last would otherwise copy new work in a repair, and run it alone once it finds that the members ignore it.
+    /// </summary>
+    public bool AcceptsMessagesFrom(NodeId node) =>
+        _turn.Placement is { } placement && !IsRemoved(node) && !(placement.Find(node)?.Meta.Level < _store.System.Level.Value);
 
     /// <summary>
     /// Prepares for an input. If the process has been suspended since the last one, this starts a repair before anything is planned.

@@ -103,7 +103,7 @@ internal sealed class DiskWriter : IDisposable
     }
 
     /// <summary>Requests a checkpoint after the next record, regardless of the log's size.</summary>
-    public void HastenCheckpoint() => _isCheckpointWanted = true;
+    public void ExpediteCheckpoint() => _isCheckpointWanted = true;
 
     /// <summary>
     /// Makes all queued records durable, stops the thread and closes the log. If the disk is full, queued records are discarded.
@@ -182,7 +182,7 @@ internal sealed class DiskWriter : IDisposable
 
     private void RequestCheckpointIfDue()
     {
-        if (_isCheckpointWanted) _log.HastenCheckpoint();
+        if (_isCheckpointWanted) _log.ExpediteCheckpoint();
         _isCheckpointWanted = false;
         if (_isCheckpointInProgress || _events.OnCheckpointDue is null || !_log.IsCheckpointDue) return;
         _isCheckpointInProgress = true;

@@ -81,6 +81,9 @@ internal sealed class MembershipLoop : IDisposable
     /// <summary>True if the data directory shows that the node has served before this start.</summary>
     public bool HasServed { get; init; }
 
+    /// <summary>Called on the loop if this node learns of a running outdated node before it has joined. Throwing stops the node.</summary>
+    public Action<MemberOutdated>? OutdatedBeforeJoining { get; set; }
+
     /// <summary>A task that completes when <see cref="IsReady"/> becomes true.</summary>
     public Task Joined => _joined.Task;
 
@@ -315,13 +318,19 @@ internal sealed class MembershipLoop : IDisposable
                 if (notice is RoundTripMeasured trip) OnRoundTripMeasured(trip.Id, _roundTrips[trip.Id] = trip.Took);
                 // These occur every second in a healthy cluster, so they go only to the metrics and not to the log.
                 if (notice is ProbeAnswered or RoundTripMeasured or StreamPingAnswered) break;
-                if (notice is MemberOutdated outdated) OutdatedNode = outdated;
+                if (notice is MemberOutdated outdated) OnOutdated(outdated);
                 RefreshAddress(notice);
                 _counters.Add("notice_" + notice.GetType().Name);
                 _log.Notice(notice);
                 break;
             default: break;
         }
+    }
+
+    private void OnOutdated(MemberOutdated outdated)
+    {
+        OutdatedNode = outdated;
+        if (!_isReady) OutdatedBeforeJoining?.Invoke(outdated);
     }
 
     private void OnReady()

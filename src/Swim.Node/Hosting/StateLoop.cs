@@ -569,7 +569,7 @@ internal sealed class StateLoop : IDisposable
         // Appending can block, and must not delay the messages that are already released.
         _peers!.Flush();
         _waitsForDisk = true;
-        if (persist.WantsCheckpoint) _disk!.HastenCheckpoint();
+        if (persist.WantsCheckpoint) _disk!.ExpediteCheckpoint();
         RequireLogLevel?.Invoke(_replica.StoredLevel);
         _disk!.Append(persist.Record, persist.Buckets);
         _waitsForDisk = false;

@@ -95,7 +95,7 @@ public sealed class NodeHost : IAsyncDisposable
     // 0 while the node runs, and then `Stopped` or `Aborted`.
     private int _stopState;
     private volatile bool _hasSyncFailed;
-    private volatile bool _isOutdated;
+    private volatile bool _isIncompatible;
     private UdpPort? _udp;
     private ShutdownSequence? _shutdown;
 
@@ -150,7 +150,7 @@ public sealed class NodeHost : IAsyncDisposable
     /// <summary>True if a restart can't help, because the node was stopped or removed, or can't use its directory.</summary>
     internal bool HasFailedPermanently =>
         Volatile.Read(ref _stopState) == Stopped || Volatile.Read(ref _isRemoved) != 0 || Volatile.Read(ref _isDataLost) != 0
-        || _hasSyncFailed || _isOutdated;
+        || _hasSyncFailed || _isIncompatible;
 
     /// <summary>True if one of the node's loops was still hanging when the node stopped.</summary>
     internal bool HasAbandonedThread => _state.Loop.IsAbandoned || _membership.Loop.IsAbandoned;
@@ -373,12 +373,20 @@ public sealed class NodeHost : IAsyncDisposable
         _completion.TrySetException(new RemovedFromClusterException(epoch));
     }
 
+    // The check at startup reaches only the addresses that are known by then. Joining would raise the level under the older node, and
+    // waiting would let a rolling deployment stop the nodes that have the data.
+    private void RefuseToJoin(MemberOutdated node)
+    {
+        _isIncompatible = true;
+        throw new IOException(ReleaseCheck.DescribeTooOld(node.Name, node.Level));
+    }
+
     // A node that joined during a partition can learn that the other side has risen to a level that it doesn't support.
     private void OnLevelRaised(int level)
     {
         _membership.OnLevelRaised(level);
         if (level <= ClusterVersion.Latest) return;
-        _isOutdated = true;
+        _isIncompatible = true;
         OnFatal(ReleaseCheck.TooNew(level));
     }
 
@@ -441,6 +449,7 @@ public sealed class NodeHost : IAsyncDisposable
         if (setup.HasDiscovery) _membership.Discovery = new DiscoveryLoop(_options, Id, meta, _membership, cipher, _log.Deployment);
         if (_options.Ephemeral && _membership.Discovery is { } discovery) _state.FlagRegistration = () => discovery.FlagAsync(default);
         if (!_hadData) _membership.Bootstrapped += _deployment.OnClusterCreated;
+        if (!_hadData) _membership.OutdatedBeforeJoining = RefuseToJoin;
         _membership.Changed += _state.OnMembers;
         _membership.OnRoundTripMeasured = _state.OnRoundTrip;
         _membership.DeclaredLeft += OnDeclaredLeft;

@@ -6,6 +6,7 @@ using Swim.Core.Workflows;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Hosting;
+using Swim.Node.Hosting.Discovery;
 using Swim.Node.Observability;
 using Swim.Node.Security.Joining;
 using Swim.Node.Transport;
@@ -34,16 +35,19 @@ internal static class ReleaseCheck
         if (members.Any(static member => member.Meta.Level > ClusterVersion.Latest)) ThrowIfTooNew(StoredLevelOf(disk));
         var outdated = members.FindAll(static member => member.Meta.Level < ClusterVersion.Minimum);
         if (members.Count > 0 && outdated.Count == 0) return;
-        var addresses = outdated.Where(member => member.Id != self).Select(static member => member.Meta.GrpcAddress);
+        var addresses = outdated.Where(member => member.Id != self).Select(static member => member.Meta.GrpcAddress)
+            .Union(await ListedAddressesAsync(options, cancel).ConfigureAwait(false));
         if (await FindOutdatedNodeAsync(options, addresses, cancel).ConfigureAwait(false) is not { } node) return;
 
         // Once the cluster is at the minimum level, it is the other node that stays out.
         if (StoredLevelOf(disk) >= ClusterVersion.Minimum) return;
-        throw new IOException(
-            $"Node {node.Name} at {node.GrpcAddress} runs a release of Swim with language level {node.Level}, and can't share a cluster "
-            + $"with this release, which needs level {ClusterVersion.Minimum}. Stop all nodes before you start the first upgraded node, or "
-            + "upgrade all nodes to 0.7.0 first. The data directory is unchanged.");
+        throw new IOException($"{DescribeTooOld($"{node.Name} at {node.GrpcAddress}", node.Level)} The data directory is unchanged.");
     }
+
+    /// <summary>Explains why this release can't share a cluster with a running node.</summary>
+    public static string DescribeTooOld(string node, int level) =>
+        $"Node {node} runs a release of Swim with language level {level}, and can't share a cluster with this release, which needs level "
+        + $"{ClusterVersion.Minimum}. Stop all nodes before you start the first upgraded node, or upgrade all nodes to 0.7.0 first.";
 
     /// <summary>Returns the error for a node whose cluster uses a higher language level than this release supports.</summary>
     public static IOException TooNew(int level) => new(
@@ -65,6 +69,24 @@ internal static class ReleaseCheck
         if (disk is null) return 0;
         var store = StoredBuckets.Read(disk).Store;
         return store.System.Level.Read(store);
+    }
+
+    private static async Task<IEnumerable<string>> ListedAddressesAsync(NodeOptions options, CancellationToken cancel)
+    {
+        if (options.Discovery is not { } discovery) return [];
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(discovery.WaitTime);
+        try
+        {
+            var stored = await Task.Run(() => discovery.Store.ReadAsync(discovery.ScopeOf(options.Cluster), limit.Token), limit.Token)
+                .WaitAsync(limit.Token).ConfigureAwait(false);
+            return stored is null ? [] : ListedMember.Parse(stored.Text).Select(static entry => entry.Address);
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException && !cancel.IsCancellationRequested)
+        {
+            // The store can throw anything, and its table may not exist yet. A new node still stops if it later meets an older one.
+            return [];
+        }
     }
 
     private static async Task<MemberMeta?> FindOutdatedNodeAsync(NodeOptions options, IEnumerable<string> members, CancellationToken cancel)

@@ -144,7 +144,7 @@ internal sealed class SimLogWriter
             for (; _pendingRecords.TryPeek(out var record); _pendingRecords.Dequeue())
             {
                 _log.Append(record.Record.Span, record.Buckets);
-                if (record.WantsCheckpoint) _log.HastenCheckpoint();
+                if (record.WantsCheckpoint) _log.ExpediteCheckpoint();
             }
 
             return true;

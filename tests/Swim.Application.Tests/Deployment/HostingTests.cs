@@ -68,15 +68,11 @@ public sealed class HostingTests
     }
 
     [Fact]
-    public async Task Deleting_an_unknown_schedule_fails_at_every_language_level_unless_it_may_be_missing()
+    public async Task Deleting_an_unknown_schedule_fails_unless_it_may_be_missing()
     {
         await using var all = new Instances();
-        var app = await all.StartAsync("a", "Swim:Node:AutoRaiseLevel=false");
+        var app = await all.StartAsync("a");
         var request = new V1.ScheduleRequest { Name = "nightly" };
-        await CheckAsync();
-
-        Assert.Equal(0, (await app.Client.RaiseLevelAsync()).PreviousLevel);
-        await Instance.UntilAsync("the level is raised", () => app.Node.Parts.ClusterLevel == Core.Primitives.ClusterVersion.Latest);
 
         await CheckAsync();
         await app.Client.CreateScheduleAsync(new() { Name = "nightly", Cron = "@yearly", Document = "tasks: [{ id: a, tool: 'shop:a' }]" });

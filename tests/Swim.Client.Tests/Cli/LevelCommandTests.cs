@@ -33,7 +33,6 @@ public sealed class LevelCommandTests : IDisposable
     {
         await using var node = await NodeHost.StartAsync(Options("a") with { AutoRaiseLevel = false });
 
-        Assert.Matches($"ALIVE +{Newest} +AutoRaiseLevel is false", await RunAsync(node, "level"));
         Assert.Equal(ClusterVersion.Minimum, (int?)JsonNode.Parse(await RunAsync(node, "level", "-o", "json"))!["level"]);
     }
 

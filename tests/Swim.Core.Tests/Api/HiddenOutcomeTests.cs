@@ -31,13 +31,12 @@ public sealed class HiddenOutcomeTests
         cluster.RunFor(50);
         Assert.Equal(1, cluster.Started);
 
-        // The retry first waits a second for the other owners. The failure is read meanwhile, and is hidden until the run reopens.
+        // The failure is on one disk only, so it is hidden until the run reopens.
         isFixed = true;
-        cluster.Begin(planner, new RetryCommand("default", id) { RequestId = "r" });
-        cluster.RunFor(500);
         var first = cluster.Begin(planner, new GetCommand("default", id, TimeSpan.Zero));
         cluster.RunFor(400);
         Assert.Null(cluster.AnswerTo(first));
+        cluster.Begin(planner, new RetryCommand("default", id) { RequestId = "r" });
         cluster.RunUntil(() => cluster.Started == 2, 5_000);
         cluster.RunFor(50);
         Assert.Equal(WorkflowState.Running, Assert.IsType<Shown>(cluster.AnswerTo(first)).View.State);

@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 using Swim.Core.Tests.Kernel;
 using Swim.Core.Workflows;
 using Xunit;
@@ -53,6 +54,23 @@ public sealed class LevelGateTests
         cluster.Kill(3);
 
         Assert.IsType<LevelAccepted>(cluster.Ask(1, new RaiseLevelCommand(ClusterVersion.Minimum)));
+    }
+
+    [Fact]
+    public void A_member_below_the_level_gets_no_response()
+    {
+        var cluster = new KernelCluster(3, levels: static node => node == 3 ? ClusterVersion.Minimum - 1 : ClusterVersion.Minimum);
+        var (outdated, requests, responses) = (new NodeId(3), 0, 0);
+        cluster.IsLost = (from, to, message) =>
+        {
+            requests += PeerBatch.PartsOf(message).Count(part => from == outdated && part is RepairOpen);
+            responses += PeerBatch.PartsOf(message).Count(part => to == outdated && part is RepairGroups or RepairDigests or RepairCells);
+            return false;
+        };
+
+        cluster.RunFor(30_000);
+
+        Assert.Equal((true, 0), (requests > 0, responses));
     }
 
     [Theory, InlineData(false), InlineData(true)]

@@ -126,6 +126,12 @@ internal sealed partial class KernelCluster
         return new SubmitCommand(WorkflowId.FromKey("default", key, bytes, []), "default", key, bytes, default, ack);
     }
 
+    /// <summary>Returns a key like those that clients generate, which needs no quorum.</summary>
+    public static string GeneratedKey(int number) => $"{number:x32}";
+
+    /// <summary>Runs until all nodes have repaired with each other. Until then, a new cluster needs every member for a quorum.</summary>
+    public void CatchUp() => RunFor(8_000);
+
     public Reply Ask(int node, Command command, int withinMs = 10_000)
     {
         var id = Begin(node, command);

@@ -251,6 +251,7 @@ public sealed class CorrectedClockTests
     private static KernelCluster AfterOneWroteAhead(TimeSpan ahead)
     {
         var cluster = Started(3);
+        cluster.CatchUp();
         cluster.Kill(2);
         cluster.Kill(3);
         Restart(cluster, ahead, 1);

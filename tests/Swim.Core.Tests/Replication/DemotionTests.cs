@@ -47,10 +47,10 @@ public sealed class DemotionTests
     public void It_runs_the_jobs_that_were_submitted_only_to_it()
     {
         Block();
-        Submit(1, "before", Echo);
+        Submit(1, KernelCluster.GeneratedKey(1), Echo);
 
         Demote();
-        Submit(1, "after", Echo);
+        Submit(1, KernelCluster.GeneratedKey(2), Echo);
         _cluster.RunFor(3_000);
 
         Assert.Equal([1, 1], _startedOn);

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
+using Swim.Client;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
@@ -10,7 +11,9 @@ using Swim.Core.Workflows;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Hosting;
+using Swim.Node.Hosting.Discovery;
 using Swim.Node.Platform;
+using Swim.Node.Startup;
 using Xunit;
 
 namespace Swim.Node.Tests.Hosting;
@@ -71,6 +74,39 @@ public sealed class ReleaseCheckTests : IDisposable
         Assert.Equal(MemberState.Dead, node.Parts.Membership.Members.Members[new NodeId(7)].State);
     }
 
+    [Fact]
+    public async Task A_new_node_asks_the_listed_members_before_it_writes_anything()
+    {
+        using var listed = new TcpListener(IPAddress.Loopback, 0);
+        listed.Start();
+        var member = new ListedMember("7", "machine", $"{listed.LocalEndpoint}", "7", [], AllEphemeral: true, DateTimeOffset.UtcNow);
+        var options = Options with { Discovery = new DiscoveryOptions(new FixedStore(ListedMember.Format([member])), "Production") };
+
+        var check = ReleaseCheck.RunAsync(options, default);
+
+        (await listed.AcceptSocketAsync().WaitAsync(TimeSpan.FromMinutes(1))).Dispose();
+        listed.Stop();
+        await check;
+        Assert.Empty(_home.GetFiles());
+    }
+
+    [Fact]
+    public async Task A_new_node_that_meets_an_older_one_before_it_has_joined_stops()
+    {
+        _closedPort.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var options = Options with { Seeds = [new HostPort("127.0.0.1", ((IPEndPoint)_closedPort.LocalEndPoint!).Port)] };
+        await using var node = await NodeHost.StartAsync(options);
+        var meta = new MemberMeta("old", "127.0.0.1", options.Seeds[0].Port, 0, 0, "", 1) { Level = ClusterVersion.Minimum - 1 };
+        var request = new PushPullCodec(NodeIdentity.ClusterIdOf(options.Cluster), membersMax: 10).Encode(
+            new PushPullHead(new NodeId(7), Instance: 1, Round: 1, Fingerprint: 0), new(new NodeId(7), 1, 0, MemberState.Alive, meta), []);
+
+        _ = node.Parts.Membership.OnPushPullAsync(request);
+
+        var error = await Assert.ThrowsAsync<IOException>(() => node.Completion.WaitAsync(TimeSpan.FromMinutes(1)));
+        Assert.Contains("Node old runs a release of Swim with language level 5", error.Message, StringComparison.Ordinal);
+        Assert.True(node.HasFailedPermanently);
+    }
+
     private void WriteDirectory(int level, bool isLogMarked, int memberLevel)
     {
         using var disk = LinuxDisk.OpenDirectory(_home.FullName);
@@ -98,4 +134,17 @@ public sealed class ReleaseCheckTests : IDisposable
     private List<string> HashFiles() =>
         [.. _home.GetFiles().Select(static file => $"{file.Name} {Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(file.FullName)))}")
             .Order()];
+
+    private sealed class FixedStore(string list) : IMemberStore
+    {
+        public string Name => "test";
+
+        public string Advice => "";
+
+        public Task<StoredMembers?> ReadAsync(string scope, CancellationToken cancel) =>
+            Task.FromResult<StoredMembers?>(new(Guid.Empty, list));
+
+        public Task<bool> TryWriteAsync(string scope, StoredMembers? expected, string text, CancellationToken cancel) =>
+            Task.FromResult(false);
+    }
 }

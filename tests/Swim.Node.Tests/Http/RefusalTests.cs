@@ -146,7 +146,7 @@ public sealed class RefusalTests(LiveNode node) : IClassFixture<LiveNode>
         using var broken = new HttpRequestMessage(HttpMethod.Post, "/v1/validate") { Content = new ByteArrayContent([(byte)'a', 0xff, 0xfe]) };
         broken.Content.Headers.TryAddWithoutValidation("Content-Type", "application/yaml");
         using var brokenAnswer = await node.Http.SendAsync(broken);
-        await AssertProblemAsync(brokenAnswer, 400, "INVALID_ARGUMENT", "byte 1");
+        await AssertProblemAsync(brokenAnswer, 400, "INVALID_ARGUMENT", "line 1, column 2");
     }
 
     [Fact]

@@ -149,7 +149,7 @@ public sealed class PauseTests
         restored.Run(20);
 
         var joiner = restored.Simulator.Nodes[1].Replica!;
-        Assert.Equal((12, 0, true), (joiner.WorkflowCount, joiner.ClusterLevel, joiner.IsClusterPaused));
+        Assert.Equal((12, 0, true), (joiner.WorkflowCount, joiner.OriginCellCount, joiner.IsClusterPaused));
         Assert.Empty(restored.Started);
 
         static PeerMessage WithoutSystem(PeerMessage message) => message is RepairCells { Frame.Bucket: Buckets.System } or GossipCells

@@ -16,7 +16,7 @@ internal sealed partial record Excuse
         "With two owners, such a task can still run twice if both nodes schedule its workflow at once");
 
     public static Excuse RepeatedOutsideGuarantee { get; } = new(nameof(RepeatedOutsideGuarantee), "docs/reference/guarantees.md",
-        "These guarantees apply once every member runs version 0.7.0 or later. They don't cover a lost disk, a forced removal,");
+        "These guarantees don't cover a lost disk, a forced removal, or a decision that a node makes alone.");
 
     public static Excuse RepeatedByManualRetry { get; } = new(nameof(RepeatedByManualRetry), "docs/operations/managing-runs.md",
         "A manual retry can repeat work, even for a task with `at_most_once`.");

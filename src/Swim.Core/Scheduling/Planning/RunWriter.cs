@@ -77,8 +77,8 @@ internal sealed class RunWriter(TurnContext turn, CellStore store) : CellWriter(
     }
 
     /// <summary>
-    /// Stops a workflow's tasks. Generation 0 also writes the Phase cell, which every release reads. A cancellation below the language
-    /// level of control flow writes only that cell, because release 0.3 would otherwise show two stops in the history.
+    /// Stops a workflow's tasks. Generation 0 also writes the Phase cell. A cancellation of a document without control flow writes only
+    /// that cell.
     /// </summary>
     public void WriteStop(WorkflowCells cells, StopCause cause, WorkflowId by = default)
     {

@@ -231,7 +231,7 @@ internal sealed class CellLog : IDisposable
     }
 
     /// <summary>Makes a checkpoint due, if a record was appended since the last one.</summary>
-    public void HastenCheckpoint() => _checkpointDueBytes = -1;
+    public void ExpediteCheckpoint() => _checkpointDueBytes = -1;
 
     /// <summary>
     /// Records how far the log is durable. After a graceful shutdown, recovery can then distinguish damage to the last flush from a torn

@@ -60,6 +60,7 @@ public sealed class MajorityTests
     public void The_larger_side_goes_on()
     {
         var cluster = new KernelCluster(3);
+        cluster.CatchUp();
         cluster.Cut(1);
         Assert.Equal(WorkflowState.Succeeded, Run(cluster, 2, Echo).State);
     }

@@ -14,7 +14,7 @@ public sealed class CrowdedContextTests
     private const int Stranger = 99;
     private const CellKind UnknownKind = (CellKind)0x9E;
 
-    private static SubmitCommand Known => KernelCluster.Submission(Short, "known");
+    private static SubmitCommand Known => KernelCluster.Submission(Short, KernelCluster.GeneratedKey(1));
 
     private static int KnownBucket => Buckets.BucketOf(Known.Id.Place);
 

@@ -63,10 +63,7 @@ internal sealed record PermitAsk(
     PermitId Id, PermitStep Step, int Max = 1, OnLimit OnLimit = default, Precedence Precedence = default, ulong Submitted = 0,
     string Task = "", TimeSpan Left = default)
 {
-    /// <summary>
-    /// True for an adaptive limit, as in <see cref="Limit.IsAdaptive"/>. An owner below level 3 doesn't receive this, and uses
-    /// <see cref="Max"/>.
-    /// </summary>
+    /// <summary>True for an adaptive limit, as in <see cref="Limit.IsAdaptive"/>.</summary>
     public bool IsAdaptive { get; init; }
 
     /// <summary>The attempt's outcome. It is set only in the release of an adaptive permit.</summary>
