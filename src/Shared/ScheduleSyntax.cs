@@ -1,7 +1,6 @@
 #if SWIM_CLIENT
 namespace Swim.Client.Syntax;
 #else
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Workflows;
 #endif

@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Swim.Client;
-using Swim.Core.Replication;
 using Swim.Core.Workflows;
 using Swim.V1;
 using Xunit;

@@ -24,9 +24,9 @@ public sealed class MemberEventMappingTests
     };
 
     [Theory, MemberData(nameof(Told))]
-    internal void Trouble_of_clocks_ears_and_members_that_flap_is_told(Notice notice, string kind, string detail)
+    internal void Trouble_of_clocks_ears_and_members_that_flap_is_told(object notice, string kind, string detail)
     {
-        var told = MemberEventMapping.ToProto(new MemberEventUpdate(notice, null, 5), null!, static _ => null!)!.Event;
+        var told = MemberEventMapping.ToProto(new MemberEventUpdate((Notice)notice, null, 5), null!, static _ => null!)!.Event;
         Assert.Equal((kind, detail, 5), (told.Kind.ToString(), told.Detail, told.UnixMs));
     }
 }

@@ -29,7 +29,7 @@ internal static partial class Completer
             .Select(item => (prefix + item.Label, WhiteSpace().Replace(item.Detail ?? "", " "))).Distinct();
     }
 
-    private static Symbol? OptionAwaitingValue(ParseResult parsed)
+    private static Option? OptionAwaitingValue(ParseResult parsed)
     {
         if (parsed.Tokens is not [.., { Type: TokenType.Option, Value: var name }]) return null;
         for (var result = parsed.CommandResult; result is not null; result = result.Parent as CommandResult)

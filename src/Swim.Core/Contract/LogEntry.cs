@@ -1,7 +1,6 @@
 using System.Text;
 using MessagePack;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 

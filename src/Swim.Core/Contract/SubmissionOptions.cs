@@ -1,6 +1,5 @@
 using MessagePack;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 

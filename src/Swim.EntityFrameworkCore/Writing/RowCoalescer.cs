@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Microsoft.EntityFrameworkCore;
-using Swim.Client;
 using Swim.Client.Keys;
 using Swim.V1;
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Hangfire;
-using Swim.Client;
 using Swim.Client.Flows.Compiling;
 using Swim.Client.Jobs;
 using Swim.Client.Syntax;

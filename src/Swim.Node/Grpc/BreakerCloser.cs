@@ -1,7 +1,6 @@
 using Grpc.Core;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
-using Swim.Core.Workflows;
 using Swim.Node.Calls;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;

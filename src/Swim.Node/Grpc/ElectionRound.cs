@@ -2,7 +2,6 @@ using Grpc.Core;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 using Swim.Node.Calls;
 using Swim.Node.Serving;
 using Swim.V1;

@@ -2,7 +2,6 @@ using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Node.Grpc;
 

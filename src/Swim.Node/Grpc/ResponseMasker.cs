@@ -5,7 +5,6 @@ using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Swim.Core.Contract;
 using Swim.Core.Workflows;
-using Swim.Node.Calls;
 using Swim.Node.Http;
 using Swim.Node.Serving;
 using Swim.V1;

@@ -4,7 +4,6 @@ using Swim.Core.Membership;
 using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Scheduling;
-using Swim.Core.Workflows;
 using Swim.Node.Hosting;
 using Swim.Node.Serving;
 using Swim.V1;

@@ -18,7 +18,6 @@ using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Scheduling;
 using Swim.Core.State;
-using Swim.Core.Workflows;
 using Swim.Node.Api;
 using Swim.Node.Api.Local;
 using Swim.Node.Api.Pages;

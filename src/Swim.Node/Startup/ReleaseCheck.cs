@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.State;
-using Swim.Core.Workflows;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Hosting;

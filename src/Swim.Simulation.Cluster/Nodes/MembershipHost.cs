@@ -2,7 +2,6 @@ using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.State;
-using Swim.Core.Workflows;
 using Swim.Simulation.Network;
 using Swim.Simulation.Time;
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Workflows;
 
 namespace Swim.Simulation.Nodes;
 

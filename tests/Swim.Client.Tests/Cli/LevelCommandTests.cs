@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 using Swim.Node;
 using Swim.Node.Configuration;
 using Xunit;

@@ -5,7 +5,6 @@ using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Scheduling;
-using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Client.Tests.Flows;

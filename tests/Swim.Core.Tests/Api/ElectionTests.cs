@@ -3,7 +3,6 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.State;
 using Swim.Core.Tests.Kernel;
-using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Api;

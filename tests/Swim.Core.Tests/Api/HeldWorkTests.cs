@@ -3,7 +3,6 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
-using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Api;

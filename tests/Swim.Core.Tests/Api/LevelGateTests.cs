@@ -2,7 +2,6 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Tests.Kernel;
-using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Api;

@@ -1,7 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
-using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Holds;

@@ -4,7 +4,6 @@ using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Scheduling;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Tests.Kernel;
 

@@ -1,7 +1,6 @@
 using Swim.Core.Membership;
 using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Membership;

@@ -1,7 +1,6 @@
 using System.Text;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
 using Swim.Core.Scheduling;
 using Swim.Core.State;
 using Swim.Core.Tests.Kernel;

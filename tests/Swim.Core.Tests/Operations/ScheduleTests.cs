@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
 using Swim.Core.Workflows;

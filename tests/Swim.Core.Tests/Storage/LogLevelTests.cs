@@ -1,6 +1,5 @@
 using Swim.Core.Primitives;
 using Swim.Core.State;
-using Swim.Core.Workflows;
 using Xunit;
 using static Swim.Core.Tests.Storage.LogHarness;
 

@@ -4,8 +4,6 @@ using System.Text.RegularExpressions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 using Swim.Client;
-using Swim.Core.Contract;
-using Swim.Core.Workflows;
 using Swim.Node.Configuration;
 using Swim.Node.Embedding;
 using Swim.Node.Tests.Http;

@@ -7,7 +7,6 @@ using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.State;
-using Swim.Core.Workflows;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Hosting;

@@ -1,7 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.State;
-using Swim.Core.Workflows;
 using Swim.Simulation.Disk;
 using Swim.Simulation.Tests.History;
 using Xunit;

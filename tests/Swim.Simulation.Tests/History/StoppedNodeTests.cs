@@ -3,7 +3,6 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.State;
 using Swim.Core.Tests.Replication;
-using Swim.Core.Workflows;
 using Swim.Simulation.Nodes;
 using Xunit;
 using static Swim.Simulation.Tests.History.SealingCluster;

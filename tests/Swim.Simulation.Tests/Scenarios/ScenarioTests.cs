@@ -1,6 +1,5 @@
 using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 using Swim.Simulation.Scenarios;
 using Xunit;
 

@@ -1,7 +1,6 @@
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Core.State;
-using Swim.Core.Workflows;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Nodes;
 

@@ -3,7 +3,6 @@ using Swim.Core.Kernel;
 using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.State;
-using Swim.Core.Workflows;
 
 namespace Swim.Simulation.Evidence;
 

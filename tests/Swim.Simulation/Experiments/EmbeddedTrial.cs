@@ -4,7 +4,6 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Scheduling;
 using Swim.Core.State;
-using Swim.Core.Workflows;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Time;

@@ -1,6 +1,5 @@
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Workflows;
 
 namespace Swim.Simulation.Faults;
 

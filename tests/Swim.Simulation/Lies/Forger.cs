@@ -45,7 +45,8 @@ internal sealed class Forger(Prng prng, bool hasPlausibleStamps)
         Lie lie = prng.Next(4) switch
         {
             0 => new(SystemCells.KeyOfRemoval(new NodeId(prng.Number()), prng.Number()), signed),
-            1 => new(SystemCells.KeyOfLevel(prng.CountNear(2)), signed),
+            // A higher level would be indistinguishable from a real one, which rightly stops the nodes that don't support it.
+            1 => new(SystemCells.KeyOfLevel(Math.Min(prng.CountNear(2), ClusterVersion.Latest)), signed),
             2 => new(model.Key with { Workflow = SystemCells.Id }, model.Payload.ToArray()),
             _ => new(new CellKey(SystemCells.Id, prng.Pick(Kinds), Changed(default)), AnyPayload(model)),
         };

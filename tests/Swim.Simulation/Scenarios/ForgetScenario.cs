@@ -1,5 +1,4 @@
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
 using Swim.Core.Workflows;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Faults;

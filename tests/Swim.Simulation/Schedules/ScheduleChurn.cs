@@ -2,7 +2,6 @@ using System.Text;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.State;
-using Swim.Core.Workflows;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Checkers.Schedules;
 using Swim.Simulation.Everything;

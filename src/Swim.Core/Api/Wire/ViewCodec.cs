@@ -1,7 +1,6 @@
 using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 

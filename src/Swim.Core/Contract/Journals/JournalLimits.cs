@@ -1,5 +1,3 @@
-using Swim.Core.Workflows;
-
 namespace Swim.Core.Contract;
 
 /// <summary>

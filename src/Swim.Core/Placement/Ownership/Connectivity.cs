@@ -1,6 +1,5 @@
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Placement;
 

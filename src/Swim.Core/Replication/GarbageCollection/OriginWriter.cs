@@ -2,7 +2,6 @@ using Swim.Core.Contract;
 using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.State;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication;
 

@@ -1,6 +1,5 @@
 using Swim.Core.Primitives;
 using Swim.Core.State;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication;
 

@@ -1,7 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Placement;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Scheduling;
 

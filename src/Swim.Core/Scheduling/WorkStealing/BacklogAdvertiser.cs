@@ -1,6 +1,5 @@
 using Swim.Core.Placement;
 using Swim.Core.Replication;
-using Swim.Core.State;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Scheduling;

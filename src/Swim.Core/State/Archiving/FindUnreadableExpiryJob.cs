@@ -1,6 +1,5 @@
 using System.Collections;
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.State;

@@ -1,5 +1,4 @@
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.State;
 

@@ -3,7 +3,6 @@ using System.IO.Hashing;
 using MessagePack;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.State;
 

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.State;
 

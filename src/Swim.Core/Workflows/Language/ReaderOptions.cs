@@ -1,6 +1,5 @@
 using System.Collections.ObjectModel;
 using System.Text.Json.Nodes;
-using Swim.Core.Replication;
 
 namespace Swim.Core.Workflows;
 

@@ -1,5 +1,3 @@
-using Swim.Core.Replication;
-
 namespace Swim.Core.Workflows;
 
 /// <summary>

@@ -1,4 +1,3 @@
-using Swim.Node.Calls;
 using Swim.V1;
 
 namespace Swim.Node.Web.Screens;

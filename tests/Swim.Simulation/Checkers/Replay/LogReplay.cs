@@ -1,6 +1,5 @@
 using Swim.Core.Primitives;
 using Swim.Core.State;
-using Swim.Core.Workflows;
 using Swim.Simulation.Disk;
 using Swim.Simulation.Nodes;
 

@@ -2,7 +2,6 @@ using MessagePack;
 using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.State;

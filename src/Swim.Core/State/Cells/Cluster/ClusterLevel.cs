@@ -1,6 +1,5 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.State;
 
