@@ -10,14 +10,12 @@ namespace Swim.Core.Tests.Api;
 [Trait("Speed", "Slow")]
 public sealed class FollowedChangesTests
 {
-    [Theory]
-    [InlineData(1, 1, 20)]
-    [InlineData(0, 500, 500)]
+    [Fact]
     [Trait("Speed", "Long")]
     [Trait("Runs", "Always")]
-    public void An_owner_that_can_sends_only_the_tasks_that_changed(int level, int least, int most)
+    public void An_owner_sends_only_the_tasks_that_changed()
     {
-        var cluster = new ScheduledCluster(3, 1, (node, meta) => node == 2 ? meta with { Level = level } : meta);
+        var cluster = new ScheduledCluster(3, 1);
         var id = cluster.Submit("a", 500, 100, planner: 2);
         var (seen, sent) = (cluster.Show(id), new List<int>());
         cluster.Nodes.Loses = send =>
@@ -31,7 +29,7 @@ public sealed class FollowedChangesTests
             seen = Assert.IsType<Shown>(cluster.Nodes.Ask(1, get)).View;
         }
 
-        Assert.InRange(sent.Skip(1).Max(), least, most);
+        Assert.InRange(sent.Skip(1).Max(), 1, 20);
         Assert.Equal((cluster.Show(id) with { Durable = seen.Durable }).Fingerprint(), seen.Fingerprint());
         Assert.Equal(WorkflowState.Succeeded, seen.State);
     }

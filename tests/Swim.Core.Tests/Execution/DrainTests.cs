@@ -37,7 +37,7 @@ public sealed class DrainTests
     {
         var scheduler = new SchedulerCore(4);
         var members = new[] { Self, Planner }.ToImmutableSortedDictionary(static id => id, static id => new MemberRecord(
-            id, 1, 0, MemberState.Alive, new MemberMeta("n", "h", 1, 2, 3, "", 4)));
+            id, 1, 0, MemberState.Alive, new MemberMeta("n", "h", 1, 2, 3, "", 4) { Level = ClusterVersion.Latest }));
         scheduler.OnPlacement(default, PlacementView.Build(7, 3, Self, new MembersSnapshot(1, members, 1), null), new Outbox());
         var granted = Sent<CreditGrant>(outbox => scheduler.OnMessage(default, Planner, new CreditDemand(1, 1, 3, 0, 0, 0), outbox));
         Assert.Equal((3, false), (granted!.Granted, granted.Recall));

@@ -36,7 +36,7 @@ internal sealed class ExecutorKernel
     public List<Output> Given { get; } = [];
 
     public MembersSnapshot Members { get; } = new(1, new[] { Self, Planner, Third }.ToImmutableSortedDictionary(static id => id, static id => new MemberRecord(
-        id, 1, 0, MemberState.Alive, new MemberMeta("n", "h", 1, 2, 3, "", 4))), 1);
+        id, 1, 0, MemberState.Alive, new MemberMeta("n", "h", 1, 2, 3, "", 4) { Level = ClusterVersion.Latest })), 1);
 
     private Now Now => new(_ticks, StartMs - _behindMs + ((_ticks - TimeSpan.TicksPerSecond) / Now.TicksPerMs));
 

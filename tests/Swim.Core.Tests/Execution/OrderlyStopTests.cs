@@ -82,7 +82,8 @@ public sealed class OrderlyStopTests
     }
 
     private static MemberRecord Record(NodeId id, ulong epoch, bool isDraining) =>
-        new(id, epoch, 0, MemberState.Alive, new MemberMeta($"n{id.Value}", "h", 1, 2, 3, "", 1) { IsDraining = isDraining });
+        new(id, epoch, 0, MemberState.Alive,
+            new MemberMeta($"n{id.Value}", "h", 1, 2, 3, "", 1) { Level = ClusterVersion.Latest, IsDraining = isDraining });
 
     private static TaskView AfterDeployments(string fields = "")
     {

@@ -15,7 +15,7 @@ public sealed class RepeatedCheckTests
     {
         var cluster = new FlowCluster();
         var nodes = cluster.Nodes;
-        var job = KernelCluster.Submission(Loose.Json("{tasks: [{id: pay, echo(1), at_most_once: true}]}"), KernelCluster.GeneratedKey(1));
+        var job = KernelCluster.Submission(Loose.Json("{tasks: [{id: pay, echo(1), at_most_once: true}]}"), KernelCluster.GeneratedKey(3));
         var (first, second, third) = OwnersOf(nodes, job);
 
         // The second owner proposes while the first is away, and gets no answer.

@@ -347,7 +347,8 @@ internal sealed partial class KernelCluster
             id, 1 + _restarts.GetValueOrDefault(id), 0, _forgottenBy.ContainsKey(id) ? MemberState.Left
             : _dead.Contains(id) || IsCut(node, id) ? MemberState.Dead : MemberState.Alive,
             MetaOf(id)))
-        .Add(_stranger, new MemberRecord(_stranger, 1, 0, MemberState.Left, new MemberMeta("stranger", "h", 1, 2, 3, "", 16)));
+        .Add(_stranger, new MemberRecord(_stranger, 1, 0, MemberState.Left,
+            new MemberMeta("stranger", "h", 1, 2, 3, "", 16) { Level = ClusterVersion.Latest }));
 
     private MemberMeta MetaOf(NodeId id) => _metaOf((int)id.Value, new MemberMeta($"n{id.Value}", HostOf(id), 1, 2, 3, "", 16)
     {

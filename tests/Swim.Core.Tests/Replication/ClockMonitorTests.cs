@@ -235,7 +235,8 @@ public sealed class ClockMonitorTests
         for (var i = 1; i <= peers + 1; i++)
         {
             var id = new NodeId((ulong)i);
-            members = members.Add(id, new MemberRecord(id, 1, 0, MemberState.Alive, new MemberMeta($"n{i}", "h", 1, 2, 3, "", 16)));
+            members = members.Add(id, new MemberRecord(id, 1, 0, MemberState.Alive,
+                new MemberMeta($"n{i}", "h", 1, 2, 3, "", 16) { Level = ClusterVersion.Latest }));
         }
 
         _state.Placement = PlacementView.Build(7, 3, _self, new MembersSnapshot(1, members, 1), null);

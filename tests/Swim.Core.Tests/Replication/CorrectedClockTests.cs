@@ -252,6 +252,10 @@ public sealed class CorrectedClockTests
     {
         var cluster = Started(3);
         cluster.CatchUp();
+
+        // A node stores that it has caught up only with its next record.
+        Submit(cluster, Job, key: "first");
+        cluster.RunFor(1_000);
         cluster.Kill(2);
         cluster.Kill(3);
         Restart(cluster, ahead, 1);

@@ -180,7 +180,8 @@ public sealed class UnreplicatedDataTests
     private void Members(NodeId? down = null)
     {
         var all = Enumerable.Range(1, 6).Select(static id => new NodeId((ulong)id)).ToImmutableSortedDictionary(static id => id, id => new MemberRecord(
-            id, 1, 0, id == down ? MemberState.Dead : MemberState.Alive, new MemberMeta($"n{id.Value}", "h", 1, 2, 3, "", 16)));
+            id, 1, 0, id == down ? MemberState.Dead : MemberState.Alive,
+                new MemberMeta($"n{id.Value}", "h", 1, 2, 3, "", 16) { Level = ClusterVersion.Latest }));
         _state.Placement = PlacementView.Build(7, 3, Self, new MembersSnapshot(1, all, 1), null);
     }
 }

@@ -95,7 +95,8 @@ public sealed class ReleaseCheckTests : IDisposable
         _closedPort.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var options = Options with { Seeds = [new HostPort("127.0.0.1", ((IPEndPoint)_closedPort.LocalEndPoint!).Port)] };
         await using var node = await NodeHost.StartAsync(options);
-        var meta = new MemberMeta("old", "127.0.0.1", options.Seeds[0].Port, 0, 0, "", 1) { Level = ClusterVersion.Minimum - 1 };
+        var udpPort = ((IPEndPoint)_udp.Client.LocalEndPoint!).Port;
+        var meta = new MemberMeta("old", "127.0.0.1", options.Seeds[0].Port, 0, udpPort, "", 1) { Level = ClusterVersion.Minimum - 1 };
         var request = new PushPullCodec(NodeIdentity.ClusterIdOf(options.Cluster), membersMax: 10).Encode(
             new PushPullHead(new NodeId(7), Instance: 1, Round: 1, Fingerprint: 0), new(new NodeId(7), 1, 0, MemberState.Alive, meta), []);
 

@@ -185,7 +185,8 @@ public sealed class DurableWriteBenchmark(string directory, int frameCells, int 
     private static int BucketOf(int index) => index * Buckets.Count / Writers;
 
     private static MembersSnapshot Members() => new(1, Enumerable.Range(1, 2).Select(static id => new NodeId((ulong)id)).ToImmutableSortedDictionary(
-        id => id, id => new MemberRecord(id, 1, 0, MemberState.Alive, new MemberMeta($"n{id.Value}", "h", 1, 2, 3, "", 16))), 1);
+        id => id, id => new MemberRecord(id, 1, 0, MemberState.Alive,
+            new MemberMeta($"n{id.Value}", "h", 1, 2, 3, "", 16) { Level = ClusterVersion.Latest })), 1);
 
     // By all threads of the process.
     private readonly record struct Spent(long Timestamp, long Allocated, TimeSpan Paused)

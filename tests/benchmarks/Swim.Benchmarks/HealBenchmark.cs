@@ -61,7 +61,8 @@ public sealed class HealBenchmark(string directory)
 
     private static MembersSnapshot Members(LoopbackNode[] nodes, long version, Func<LoopbackNode, bool> isUp) => new(version, nodes.ToImmutableSortedDictionary(
         node => node.Id,
-        node => new MemberRecord(node.Id, 1, (ulong)version, isUp(node) ? MemberState.Alive : MemberState.Dead, new MemberMeta($"n{node.Id.Value}", "127.0.0.1", node.Port, 1, 2, "", 16))), (ulong)version);
+        node => new MemberRecord(node.Id, 1, (ulong)version, isUp(node) ? MemberState.Alive : MemberState.Dead,
+            new MemberMeta($"n{node.Id.Value}", "127.0.0.1", node.Port, 1, 2, "", 16) { Level = ClusterVersion.Latest })), (ulong)version);
 
     private void Fill(LoopbackNode node)
     {

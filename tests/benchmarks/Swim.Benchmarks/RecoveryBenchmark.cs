@@ -99,7 +99,8 @@ public sealed class RecoveryBenchmark(string directory)
     }
 
     private static MembersSnapshot Members() => new(1, new[] { _self, _other }.ToImmutableSortedDictionary(
-        id => id, id => new MemberRecord(id, 1, 0, MemberState.Alive, new MemberMeta($"n{id.Value}", "h", 1, 2, 3, "", 16))), 1);
+        id => id, id => new MemberRecord(id, 1, 0, MemberState.Alive,
+            new MemberMeta($"n{id.Value}", "h", 1, 2, 3, "", 16) { Level = ClusterVersion.Latest })), 1);
 
     private static PushCells Frame(int first)
     {

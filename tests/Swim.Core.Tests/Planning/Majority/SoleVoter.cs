@@ -68,7 +68,8 @@ internal sealed class SoleVoter
     private static PlacementView PlacementOf(NodeId self, int members, SortedSet<NodeId> left)
     {
         var all = Enumerable.Range(1, members).Select(static id => new NodeId((ulong)id)).ToImmutableSortedDictionary(static id => id, id => new MemberRecord(
-            id, 1, 0, left.Contains(id) ? MemberState.Left : MemberState.Alive, new MemberMeta($"n{id.Value}", "h", 1, 2, 3, "", 16)));
+            id, 1, 0, left.Contains(id) ? MemberState.Left : MemberState.Alive,
+                new MemberMeta($"n{id.Value}", "h", 1, 2, 3, "", 16) { Level = ClusterVersion.Latest }));
         return PlacementView.Build(7, 3, self, new MembersSnapshot(1, all, 1), null);
     }
 }

@@ -83,7 +83,8 @@ internal sealed class GossipCluster
     private MemberRecord Record(int index)
     {
         var id = new NodeId((ulong)index);
-        return new MemberRecord(id, 1, 0, id == _dead ? MemberState.Dead : MemberState.Alive, new MemberMeta($"n{index}", "h", 1, 2, 3, "", 16));
+        return new MemberRecord(id, 1, 0, id == _dead ? MemberState.Dead : MemberState.Alive,
+            new MemberMeta($"n{index}", "h", 1, 2, 3, "", 16) { Level = ClusterVersion.Latest });
     }
 
     private void Give(Node node, Action<Outbox> input)

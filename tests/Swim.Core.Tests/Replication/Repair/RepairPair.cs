@@ -123,7 +123,8 @@ internal sealed class RepairPair
     private void See(int side, ulong version, MemberState other) => Call(side, (core, outbox) =>
     {
         var members = Enumerable.Range(0, 2).ToImmutableSortedDictionary(
-            IdOf, at => new MemberRecord(IdOf(at), 1, version, at == side ? MemberState.Alive : other, new MemberMeta($"n{at + 1}", "h", 1, 2, 3, "", 16)));
+            IdOf, at => new MemberRecord(IdOf(at), 1, version, at == side ? MemberState.Alive : other,
+                new MemberMeta($"n{at + 1}", "h", 1, 2, 3, "", 16) { Level = ClusterVersion.Latest }));
         core.OnPlacement(Now, core.Keeper.OnMembers(Now, new MembersSnapshot((long)version, members, version)), outbox);
     });
 

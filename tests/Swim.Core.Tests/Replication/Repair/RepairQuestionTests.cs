@@ -51,7 +51,7 @@ public sealed class RepairQuestionTests
     private static PlacementView Both()
     {
         var members = new[] { Self, Peer }.ToImmutableSortedDictionary(static id => id, static id => new MemberRecord(
-            id, 1, 0, MemberState.Alive, new MemberMeta("n", "h", 1, 2, 3, "", 4)));
+            id, 1, 0, MemberState.Alive, new MemberMeta("n", "h", 1, 2, 3, "", 4) { Level = ClusterVersion.Latest }));
         return PlacementView.Build(7, 3, Self, new MembersSnapshot(1, members, 1), null);
     }
 }

@@ -19,7 +19,8 @@ internal sealed class WriterStates
     {
         State = new LoneReplica(new ReplicaSettings(new NodeId(node), 7), new Prng(node)) { Now = new Now(TimeSpan.TicksPerSecond, WallMs), Outbox = new Outbox() };
         var records = Enumerable.Range(1, members).ToImmutableSortedDictionary(
-            static id => new NodeId((ulong)id), static id => new MemberRecord(new NodeId((ulong)id), 1, 1, MemberState.Alive, new MemberMeta($"n{id}", "h", 1, 2, 3, "", 16)));
+            static id => new NodeId((ulong)id), static id => new MemberRecord(new NodeId((ulong)id), 1, 1, MemberState.Alive,
+                new MemberMeta($"n{id}", "h", 1, 2, 3, "", 16) { Level = ClusterVersion.Latest }));
         foreach (var dead in down ?? []) records = records.SetItem(dead, records[dead] with { State = MemberState.Dead });
         State.Placement = PlacementView.Build(7, 3, State.Call.Self, new MembersSnapshot(1, records, 1), null);
         State.Store.CloseRecord = () => State.Store.Commit(State.Outbox);
