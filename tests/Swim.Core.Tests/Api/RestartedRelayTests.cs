@@ -36,7 +36,8 @@ public sealed class RestartedRelayTests
         return (node, OutputsOf(node).OfType<SendToPeer>().Select(static send => send.Message).OfType<Forward>().Single().Request);
     }
 
-    private static MemberRecord Member(NodeId id, ulong epoch) => new(id, epoch, 0, MemberState.Alive, new("n", $"h{id}", 1, 2, 3, "", 0));
+    private static MemberRecord Member(NodeId id, ulong epoch) =>
+        new(id, epoch, 0, MemberState.Alive, new("n", $"h{id}", 1, 2, 3, "", 0) { Level = ClusterVersion.Latest });
 
     private static IEnumerable<Output> OutputsOf(StateKernel node)
     {
