@@ -30,7 +30,7 @@ internal static partial class YamlSyntaxError
     private static string[] LinesOf(string text) => text.Split(["\r\n", "\r", "\n"], StringSplitOptions.None);
 
     // The repetitions are bounded, so that a line with many brackets takes no longer to match than any other.
-    [GeneratedRegex(@"(?<![""'$\w])\$(OUTPUT\[[^\]\s]{0,128}\]?|INPUT(?=[.\[]))([.][\w-]+|\[[^\]\s]{0,128}\])*",
+    [GeneratedRegex(@"(?<![""'$\w])\$(OUTPUT\[[^\]\s]{0,128}\]?|INPUT(?=[.\[])|\{\{[^}]{0,256}\}\})([.][\w-]+|\[[^\]\s]{0,128}\])*",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex UnquotedReference();
 }

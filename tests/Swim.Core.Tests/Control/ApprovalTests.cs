@@ -94,7 +94,10 @@ public sealed class ApprovalTests
     {
         var cluster = new FlowCluster().Submit("{tasks:[{id:l, foreach:[a], wait_for:{event:`approval-$ITEM`}}]}", "sign").Pass(100);
 
-        Assert.Equal("UNKNOWN_EVENT", Assert.IsType<Refused>(cluster.Signal("approval", "true", id: "one")).Code);
+        var refused = Assert.IsType<Refused>(cluster.Signal("approval", "true", id: "one"));
+
+        Assert.Equal("UNKNOWN_EVENT", refused.Code);
+        Assert.Contains("'approval-$ITEM'", refused.Message, StringComparison.Ordinal);
         Assert.IsType<Submitted>(cluster.Signal("approval-a", "true", id: "two"));
     }
 

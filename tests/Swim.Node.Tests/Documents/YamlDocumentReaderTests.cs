@@ -83,6 +83,7 @@ public sealed class YamlDocumentReaderTests
     [InlineData("a: 1\n\u00A0b: 2", "U+00A0", 2, 1)]
     [InlineData("a: 1\0\nb: 2", "U+0000", 1, 5)]
     [InlineData("a: { v: $OUTPUT[x].y, w: 1 }", "Write \"$OUTPUT[x].y\"", 1, 9)]
+    [InlineData("a: { v: ${{ $INPUT.x }} }", "Write \"${{ $INPUT.x }}\"", 1, 9)]
     [InlineData("a: [1, $INPUT[0]]", "Write \"$INPUT[0]\"", 1, 8)]
     [InlineData("a: x: y", "invalid mapping", 1, 0)]
     [InlineData("a:\n   b: 1\n  c: 2", "did not find expected key", 3, 3)]

@@ -22,7 +22,8 @@ internal sealed class EventWaitIndex
 
     /// <summary>Gets the name, as written, of an approval whose name is computed, or null.</summary>
     public string? ComputedApproval => _computed.Select(static computed => (computed.Wait, Name: WaitTerms.EventOf(computed.Wait)!))
-        .FirstOrDefault(static computed => WaitTerms.IsApproval(computed.Wait, computed.Name)).Name;
+        .Where(static computed => WaitTerms.IsApproval(computed.Wait, computed.Name))
+        .Select(static computed => ValueTemplate.ToShown(computed.Name)).FirstOrDefault();
 
     /// <summary>Returns whether a signal with this name must be a yes or a no, or null if no wait can have that name.</summary>
     public bool? NeedsAnswer(string name)
