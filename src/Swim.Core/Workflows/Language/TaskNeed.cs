@@ -14,9 +14,6 @@ internal sealed record TaskNeed(string Tool, string Capabilities = "")
     /// <summary>True if the user's own code runs the task, rather than a built-in tool or an MCP server.</summary>
     internal bool IsForHandler => IsForWorker && !WorkerTool.IsMcp(Tool);
 
-    /// <summary>The document format that the task's node must support, in addition to that of the tool.</summary>
-    internal int Level { get; init; }
-
     /// <summary>The worker pool, which is the part of the tool's name before the colon.</summary>
     public string Pool => WorkerTool.PoolOf(Tool);
 

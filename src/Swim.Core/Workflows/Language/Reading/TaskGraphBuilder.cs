@@ -39,8 +39,7 @@ internal sealed class TaskGraphBuilder(ReadingContext context, List<TaskDraft> d
     private TaskDefinition Build(TaskDraft draft, int index, IReadOnlyList<int> links)
     {
         var hasFlow = context.Format >= DocumentFormat.ControlFlow;
-        var need = hasFlow ? draft.Need with { Level = DocumentFormat.ControlFlow } : draft.Need;
-        return new TaskDefinition(index, draft.Id!, need, draft.Arguments, links, draft.Retry, draft.Timeout, draft.AtMostOnce)
+        return new TaskDefinition(index, draft.Id!, draft.Need, draft.Arguments, links, draft.Retry, draft.Timeout, draft.AtMostOnce)
         {
             StrictFencing = draft.StrictFencing,
             IsReplayed = draft.IsReplayed,
