@@ -10,6 +10,8 @@
 # A check exits with 77 if this machine can't run it.
 # shellcheck disable=SC2034 # check.sh reads these variables.
 
+source eng/slow-projects.sh
+
 # 0.7.0
 readonly LAST_RELEASE=c12cc1a3
 
@@ -19,7 +21,7 @@ readonly LAST_RELEASE=c12cc1a3
 #   long-tests   next
 #   packages     beside the long tests, at a lower priority
 #   clusters     last and one at a time, because they measure real time
-#   background   from the end of the build, on whatever CPU time the others leave; these have no timeouts
+#   background   after the long tests, on whatever CPU time the others leave; these have no timeouts
 readonly STAGES=(static tests long-tests packages clusters background)
 
 stage_of() {
@@ -27,7 +29,7 @@ stage_of() {
     format | lint | patches) echo static ;;
     # Coverlet rewrites the test assemblies in place, so it can't run beside other tests.
     tests | affected-tests | repository-tests | coverlet | newest-runtime) echo tests ;;
-    long-tests | long-core-* | long-nodes-* | long-applications-*) echo long-tests ;;
+    slow-projects | long-tests | long-core-* | long-nodes-* | long-applications-*) echo long-tests ;;
     audit | packages | docs | demo) echo packages ;;
     site | sweeps | long-simulations-* | wide-sweeps* | large-clusters* | planted-bugs | more-seeds) echo background ;;
     *) echo clusters ;;
@@ -77,6 +79,7 @@ define_checks() {
   define_check always lint eng/lint/run.sh
   define_check always patches eng/planted-bugs.sh --check
   define_check always tests readme_test_command
+  define_check always slow-projects env SWIM_TEST_RESULTS=tests-slow scripts/test.sh --strict "${SLOW_PROJECTS[@]}"
   define_check always long-tests scripts/test.sh --strict --long --filter Runs=Always
   define_check integration coverlet under_coverlet
   define_check integration newest-runtime tests/integration/newest-runtime/run.sh

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sourced by scripts/test.sh: counts and reports what the test hosts have written. Needs ROOT (eng/env.sh).
 
-RESULTS="$ROOT/artifacts/tests"
+RESULTS="$ROOT/artifacts/${SWIM_TEST_RESULTS:-tests}"
 passed=0 failed=0 skipped=0
 
 # One attribute of the <Counters> line of a result file; 0 if the file or the line is missing.

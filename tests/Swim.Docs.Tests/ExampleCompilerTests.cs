@@ -2,6 +2,7 @@ using Xunit;
 
 namespace Swim.Docs.Tests;
 
+[Trait("Speed", "Long"), Trait("Runs", "Always")]
 public sealed class ExampleCompilerTests
 {
     [Theory]

@@ -9,6 +9,7 @@ using Xunit;
 namespace Swim.Core.Tests.Tidy;
 
 /// <summary>A clock, a thread or a random source in Core does not compile. Shown with Core's own list, since without one the analyzer is silent.</summary>
+[Trait("Speed", "Long"), Trait("Runs", "Always")]
 public sealed class BannedApiTests
 {
     private static readonly ImmutableArray<DiagnosticAnalyzer> Analyzers =
@@ -31,8 +32,6 @@ public sealed class BannedApiTests
     [InlineData("System.Console.WriteLine();")]
     [InlineData("_ = System.HashCode.Combine(1, 2);")]
     [InlineData("_ = \"x\".GetHashCode();")]
-    [Trait("Speed", "Long")]
-    [Trait("Runs", "Always")]
     public async Task A_banned_call_is_an_error(string statement) => Assert.Contains(await FindingsAsync(statement), static finding => finding.Id == "RS0030");
 
     [Fact]

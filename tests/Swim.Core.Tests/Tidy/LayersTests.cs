@@ -3,7 +3,7 @@ using Xunit;
 namespace Swim.Core.Tests.Tidy;
 
 /// <summary>The folders of the core have an order, and the code of each uses only those before it.</summary>
-[Trait("Speed", "Slow")]
+[Trait("Speed", "Long"), Trait("Runs", "Always")]
 public sealed class LayersTests
 {
     private static readonly string[] Order =
@@ -21,8 +21,6 @@ public sealed class LayersTests
         Assert.Equal(Order.SelectMany(static layer => layer.Split(' ')).Order(StringComparer.Ordinal), Core.Folders);
 
     [Fact]
-    [Trait("Speed", "Long")]
-    [Trait("Runs", "Always")]
     public void No_folder_uses_a_later_one()
     {
         var faults = Core.Faults().ToList();
@@ -30,8 +28,6 @@ public sealed class LayersTests
     }
 
     [Fact]
-    [Trait("Speed", "Long")]
-    [Trait("Runs", "Always")]
     public void A_use_of_a_later_folder_is_found() => Assert.Equal(
         ["src/Swim.Core/Primitives/Planted.cs uses src/Swim.Core/Placement/HashRing/HashRing.cs"],
         Core.FaultsOf("Primitives/Planted.cs", "class Planted { Swim.Core.Placement.HashRing ring; }"));

@@ -6,7 +6,7 @@ namespace Swim.Node.Tests.Tidy;
 
 /// <summary>The folders of the node have an order, and the code of each uses only those before it.</summary>
 [Trait("Needs", "Linux")]
-[Trait("Speed", "Slow")]
+[Trait("Speed", "Long"), Trait("Runs", "Always")]
 public sealed partial class LayersTests
 {
     private static readonly string[] Order =
@@ -22,8 +22,6 @@ public sealed partial class LayersTests
     public void Every_folder_has_its_place_in_the_order() => Assert.Equal(Order.Order(StringComparer.Ordinal), Node.Folders);
 
     [Fact]
-    [Trait("Speed", "Long")]
-    [Trait("Runs", "Always")]
     public void No_folder_uses_a_later_one()
     {
         var faults = Node.Faults().ToList();
@@ -34,8 +32,6 @@ public sealed partial class LayersTests
     [InlineData("Swim.Node.Hosting.StateLoop loop;", "uses src/Swim.Node/Hosting/StateLoop.cs")]
     [InlineData("object Of(Task<NodeHost> host) => host.ContinueWith(done => done.Result.Parts.State.Loop);", "Hosting/StateLoop.cs")]
     [InlineData("Unknown value;", "CS0246")]
-    [Trait("Speed", "Long")]
-    [Trait("Runs", "Always")]
     public void A_use_of_a_later_folder_is_found_and_so_is_a_name_that_is_not_resolved(string member, string fault) => Assert.Contains(
         Node.FaultsOf("Disk/Planted.cs", $"namespace Swim.Node.Disk; class Planted {{ {member} }}"),
         found => found.Contains(fault, StringComparison.Ordinal));
