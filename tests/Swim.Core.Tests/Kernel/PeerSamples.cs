@@ -72,6 +72,7 @@ internal static class PeerSamples
             new AttemptEndedAck(Attempt) { HasMoved = true },
             new CheckRequests(77, IsRepeated: true, [new CheckedWrites(17, 4, writes)]),
             new CheckAnswers(77, HasCaughtUp: true, [new CheckedWrites(17, 4, writes)]),
+            new CheckAnswers(77, HasCaughtUp: false, [new CheckedWrites(17, 4, writes)]) { CannotCatchUp = true },
             new Forward(1, new CancelOverlapCommand("default", Workflow, 1_800_000_000_000)),
             dispatch,
             dispatch with { ForWorker = new WorkerTerms(7, "", "default", "", default) },

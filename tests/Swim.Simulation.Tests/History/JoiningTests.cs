@@ -17,11 +17,21 @@ public sealed class JoiningTests
     public void A_new_workflow_is_on_both_disks_before_its_bucket_is_copied(string json)
     {
         _joining.Join();
-        var job = Job(json);
+        var job = Job(json) with { Key = "" };
 
         Assert.True(_joining.Cluster.Ask(job) is Submitted { Acked: AckLevel.K });
         Assert.True(_joining.AwaitEnd(job.Id) is Shown { View: { State: WorkflowState.Succeeded, Durable: AckLevel.K } });
         Assert.True(_joining.IsCopying);
+    }
+
+    // With node 1 dead, neither of the others can catch up after the join, so waiting wouldn't confirm the key.
+    [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
+    public void A_job_with_a_key_does_not_wait_for_a_quorum_check_that_cannot_pass()
+    {
+        _joining.Join();
+
+        Assert.True(Assert.IsType<Submitted>(_joining.Cluster.Ask(Job())).IsKeyUnconfirmed);
     }
 
     [Fact]

@@ -29,10 +29,10 @@ public sealed class LeakTests
 
         // These are caches of a fixed size, and the definitions in one of them.
         "OutcomeReporter._done", "ProbeTable._finished", "Probe._helpers", "GossipLatencyEstimator._samples", "DefinitionCache.",
-        "WorkflowDefinition.", "Scheduling.", "AtMostOnceLedger.",
+        "WorkflowDefinition.", "SchedulingSettings.", "AtMostOnceLedger.",
 
         // These follow the member list, which forgets former members when it is full, or have limits of their own.
-        "MembersSnapshot.", "DepartedMemberList.", "LastHeardTracker._heardTicksByMember", "GrpcProber._peers", "Placement._byId",
+        "MembersSnapshot.", "DepartedMemberList.", "LastHeardTracker._heardTicksByMember", "GrpcProber._peers", "PlacementView._byId",
         "RepairedPeerTracker._lastRepairByPeer", "PeerLivenessTracker.", "SlotOfferTable._nodeOffers",
         "WorkStealingScheduler._offersWithCredits", "MajorityVoter._departed", "FlapWatch.", "WriterIdRegistry.",
 
@@ -108,6 +108,7 @@ public sealed class LeakTests
     [Fact]
     public void Runs_of_an_entity_that_stays_open()
     {
+        const int StepsOfOneRunMax = 25;
         _cluster = Start(seals: true);
         var ledger = new MethodLedger(Nodes.Simulator, workers: 1) { HasOperator = false };
         var input = EntityDocuments.InputOf("chain", failsPerMille: 0);
@@ -132,7 +133,12 @@ public sealed class LeakTests
 
             Assert.InRange(CountRuns(), runs, int.MaxValue);
             Nodes.Run(60);
-            return CollectionCensus.Of(Nodes.Simulator.UpNodes);
+
+            // The open run has taken a random number of steps.
+            var census = CollectionCensus.Of(Nodes.Simulator.UpNodes);
+            Assert.True(census.Remove("Journal._steps", out var steps));
+            Assert.InRange(steps, 1, Members * StepsOfOneRunMax);
+            return census;
         }
     }
 

@@ -32,7 +32,7 @@ public sealed class MessageScenarioTests
     [Fact]
     public void A_run_that_is_paused_as_it_continues_still_delivers_its_messages()
     {
-        var ledger = Run(nodes: 3, seed: 270);
+        var ledger = Run(nodes: 3, seed: 14);
 
         var continued = ledger.Runs.OfType<EntityRun>().Where(static run => run.Successors.Count > 0);
         Assert.Contains(continued, run => ledger.LastOf(run)?.Messages.Count > 0

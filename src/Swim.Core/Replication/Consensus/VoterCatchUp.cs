@@ -38,6 +38,10 @@ internal sealed class VoterCatchUp(TurnContext turn, CellStore store, Repairer r
     /// </summary>
     public bool MayVote { get; private set; }
 
+    /// <summary>True if repairs with all members that are up won't suffice. One that is down must return, or be removed.</summary>
+    public bool IsBlocked =>
+        !IsDone && !StatusWith([.. UnrepairedMembers.Where(member => !IsAwaited(member.Id) || turn.Placement.IsDown(member.Id))]).IsDone;
+
     /// <summary>The members with which this node still has to repair.</summary>
     public IEnumerable<NodeId> AwaitedMembers => IsDone ? [] : UnrepairedMembers.Select(static member => member.Id).Where(IsAwaited);
 
@@ -106,14 +110,18 @@ internal sealed class VoterCatchUp(TurnContext turn, CellStore store, Repairer r
         ? store.System.Removals.Find(member) is null && turn.Now.Since(_startedTicks) < UnknownMemberTimeout
         : !turn.Placement.HasLeft(member);
 
-    // A member can be skipped if it can't have been part of a quorum that this node doesn't know of. That is the case if all unrepaired
-    // members together, including those that are gone, are fewer than half of the owners.
     private void Evaluate()
     {
-        var unrepaired = UnrepairedMembers.ToList();
-        var awaited = unrepaired.FindAll(member => IsAwaited(member.Id));
-        MayVote = awaited.TrueForAll(member => 2 * unrepaired.Count < member.Owners);
-        IsDone = awaited.Count == 0 || (MayVote && store.VoterRoll.HasCaughtUp);
+        (MayVote, IsDone) = StatusWith([.. UnrepairedMembers]);
         if (IsDone) store.SetVoterRoll(NewRoll());
+    }
+
+    // A member can be skipped if it can't have been part of a quorum that this node doesn't know of. That is the case if all unrepaired
+    // members together, including those that are gone, are fewer than half of the owners.
+    private (bool MayVote, bool IsDone) StatusWith(List<(NodeId Id, int Owners)> unrepaired)
+    {
+        var awaited = unrepaired.FindAll(member => IsAwaited(member.Id));
+        var mayVote = awaited.TrueForAll(member => 2 * unrepaired.Count < member.Owners);
+        return (mayVote, awaited.Count == 0 || (mayVote && store.VoterRoll.HasCaughtUp));
     }
 }

@@ -65,7 +65,10 @@ internal sealed record CheckRequests(ulong Ring, bool IsRepeated, IReadOnlyList<
 /// <param name="Checks">The checks, each with all of the sender's writes in the bucket.</param>
 internal sealed record CheckAnswers(ulong Ring, bool HasCaughtUp, IReadOnlyList<CheckedWrites> Checks) : PeerMessage
 {
-    public static WireForm<CheckAnswers> Form => new(
+    /// <summary>True if the sender can't catch up until a member that is down has returned or has been removed.</summary>
+    public bool CannotCatchUp { get; init; }
+
+    public static WireForm<CheckAnswers> Form => new WireForm<CheckAnswers>(
         3,
         static (ref to, message) =>
         {
@@ -73,7 +76,11 @@ internal sealed record CheckAnswers(ulong Ring, bool HasCaughtUp, IReadOnlyList<
             to.Write(message.HasCaughtUp);
             to.WriteList(message.Checks, CheckedWrites.Write);
         },
-        static (ref from) => new(from.ReadUInt64(), from.ReadBoolean(), from.ReadList(CheckedWrites.Read, CheckedWrites.CountMax)));
+        static (ref from) => new(from.ReadUInt64(), from.ReadBoolean(), from.ReadList(CheckedWrites.Read, CheckedWrites.CountMax)))
+        .Then(
+            static message => message.CannotCatchUp,
+            static (ref to, message) => to.Write(message.CannotCatchUp),
+            static (ref from, message) => message with { CannotCatchUp = from.ReadBoolean() });
 
     internal override bool JoinsTurn => true;
 }

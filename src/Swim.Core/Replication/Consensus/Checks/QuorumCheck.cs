@@ -36,7 +36,7 @@ internal sealed class QuorumCheck(int bucket, long serial)
 }
 
 /// <summary>An owner's answer. <c>MissingWrites</c> holds the owner's writes until this node has them all, and is then null.</summary>
-internal readonly record struct CheckAnswer(DotContext? MissingWrites, bool HasCaughtUp);
+internal readonly record struct CheckAnswer(DotContext? MissingWrites, bool HasCaughtUp, bool CannotCatchUp);
 
 /// <summary>A party that waits for a <see cref="QuorumCheck"/>.</summary>
 internal interface ICheckWaiter

@@ -63,6 +63,12 @@ internal sealed class QuorumChecker(
         turn.Placement.Map.HomeOwners(bucket).ToArray().Count(IsResponsive) < quorums.SizeOf(bucket);
 
     /// <summary>
+    /// Returns true if the check can't pass until a member that is down has returned or has been removed, because no owner can catch up.
+    /// </summary>
+    public bool IsBlocked(QuorumCheck check) => catchUp.IsBlocked
+        && OtherOwnersOf(check.Bucket).All(owner => turn.Placement.IsDown(owner) || check.Answers.GetValueOrDefault(owner).CannotCatchUp);
+
+    /// <summary>
     /// Returns true if a member can no longer act on a check of an earlier ring, and this node has whatever it decided there.
     /// </summary>
     public bool HasSettledEarlierRings(NodeId member) => _repairedOnThisRing.Contains(member) || turn.Placement.HasLeft(member)
@@ -176,7 +182,8 @@ internal sealed class QuorumChecker(
             else if (requests.IsRepeated) repairer.RepairBucket(requester, request.Bucket);
         }
 
-        foreach (var batch in CheckedWrites.Batch(answers)) turn.Send(requester, new CheckAnswers(requests.Ring, catchUp.IsDone, batch));
+        foreach (var batch in CheckedWrites.Batch(answers))
+            turn.Send(requester, new CheckAnswers(requests.Ring, catchUp.IsDone, batch) { CannotCatchUp = catchUp.IsBlocked });
     }
 
     private void OnAnswers(NodeId owner, CheckAnswers answers)
@@ -186,8 +193,13 @@ internal sealed class QuorumChecker(
         {
             if (_checksByBucket.GetValueOrDefault(bucket)?.Find(sent => sent.Serial == serial) is not { Writes: not null } check) continue;
             // The first answer is kept. Each later one lists more writes, which this node might never catch up with.
-            if (check.Answers.TryGetValue(owner, out var earlier) && (earlier.HasCaughtUp || !answers.HasCaughtUp)) continue;
-            check.Answers[owner] = new CheckAnswer(writes, answers.HasCaughtUp);
+            if (check.Answers.TryGetValue(owner, out var earlier) && (earlier.HasCaughtUp || !answers.HasCaughtUp))
+            {
+                if (!earlier.HasCaughtUp) check.Answers[owner] = earlier with { CannotCatchUp = answers.CannotCatchUp };
+                continue;
+            }
+
+            check.Answers[owner] = new CheckAnswer(writes, answers.HasCaughtUp, answers.CannotCatchUp);
             Evaluate(check);
             _bucketsToAdvance.Add(bucket);
         }

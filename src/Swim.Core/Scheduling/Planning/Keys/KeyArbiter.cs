@@ -109,9 +109,7 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
     private bool MayPass(HeldDecision decision)
     {
         var owners = turn.Placement.Map.HomeOwners(decision.Check.Bucket).ToArray();
-        var cannotCatchUp = decision.Check.Answers.Count > 0 && !decision.Check.Answers.Values.Any(static answer => answer.HasCaughtUp)
-            && holds.Checker.AwaitedMembers.Count(turn.Placement.IsDown) > 1;
-        return 2 * owners.Count(turn.Placement.CanWrite) > owners.Length && !cannotCatchUp;
+        return 2 * owners.Count(turn.Placement.CanWrite) > owners.Length && !holds.Checker.IsBlocked(decision.Check);
     }
 
     private bool IsOverdue(HeldDecision decision) => turn.Now.Since(decision.SinceTicks) >= turn.Settings.AnswerTimeout;
