@@ -229,6 +229,12 @@ internal abstract class ReplicaView
         var (copies, work) => copies ?? work,
     };
 
+    /// <summary>Says why this node rejects new work for lack of capacity, with the remedy. Null if it accepts new work.</summary>
+    internal string? OverloadReason =>
+        (Components.Writes.Memory.DescribeShortage() ?? Components.Planner.Waiting.Backlog.Rejection?.Message) is { } reason
+            ? $"New work is rejected. {reason}"
+            : null;
+
     private protected ReplicaComponents Components { get; }
 
     private protected CellStore Store => Components.Store;

@@ -92,6 +92,23 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
 
     private bool ShouldReport => store.Resources.Pressure >= MemoryPressure.Low || IsDiskShort || IsFreeingMemory;
 
+    /// <summary>
+    /// Describes an owner that is so short of disk space or memory that this node rejects new work for it, or returns null. An owner that
+    /// is only making room doesn't count, because that passes by itself, and clients retry.
+    /// </summary>
+    public string? DescribeShortage()
+    {
+        if (HasAmpleMemory(0) && !IsDiskShort) return null;
+        var peers = _reportsByPeer.Select(static peer => (peer.Key, peer.Value.Report));
+        foreach (var (node, report) in peers.Prepend((turn.Self, LocalReport)))
+        {
+            if (report.IsDiskShort) return DiskFullRejection(node).Message;
+            if (report.RejectsWorkflow(0) || report.Pressure >= MemoryPressure.Throttled) return DescribeFullOwner((node, report));
+        }
+
+        return null;
+    }
+
     /// <summary>Returns the rejection for a new workflow of this size, or null if all owners have the capacity.</summary>
     public Refused? ValidateNewWorkflow(int bucket, long bytes) =>
         HasAmpleMemory(bytes) && !IsDiskShort ? null : FindNewWorkflowRejection(bucket, bytes);

@@ -24,6 +24,7 @@ internal static class NodeHealth
             node.Membership.Links.Problem,
             node.Membership.Discovery?.Problem is { } problem ? SettingNames.ReplaceFlags(problem) : null,
             node.Options.StorageProblem is { } storage ? SettingNames.ReplaceFlags(storage) : null,
+            node.State.OverloadReason is { } overload ? SettingNames.ReplaceFlags(overload) : null,
             node.State.DegradedReason,
             node.State.HeldWork,
             node.State.MethodTrouble,

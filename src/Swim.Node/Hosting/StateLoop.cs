@@ -72,6 +72,7 @@ internal sealed class StateLoop : IDisposable
     private volatile string? _degradedReason;
     private volatile string? _methodTrouble;
     private volatile string? _heldWork;
+    private volatile string? _overloadReason;
     private volatile bool _awaitsPartner;
     private volatile bool _isClockOff;
     private volatile bool _areTimestampsRejected;
@@ -208,6 +209,9 @@ internal sealed class StateLoop : IDisposable
 
     /// <summary>Describes the decisions that have waited for a quorum for several seconds. It is null if there are none.</summary>
     public string? HeldWork => _heldWork;
+
+    /// <inheritdoc cref="ReplicaView.OverloadReason"/>
+    public string? OverloadReason => _overloadReason;
 
     /// <inheritdoc cref="ReplicaView.AwaitsPartner"/>
     public bool AwaitsPartner => _awaitsPartner;
@@ -513,6 +517,7 @@ internal sealed class StateLoop : IDisposable
         _degradedReason = _replica.DegradedReason;
         _methodTrouble = _replica.Methods.Report;
         _heldWork = _replica.HeldWork.Report;
+        _overloadReason = _replica.OverloadReason;
         EndTurn(now);
     }
 

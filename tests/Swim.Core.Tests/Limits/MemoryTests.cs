@@ -40,6 +40,24 @@ public sealed class MemoryTests
     }
 
     [Fact]
+    public void A_node_that_rejects_new_work_names_the_owner_that_is_short_of_disk_space()
+    {
+        var nodes = Cluster(static _ => 4_096 * Mib);
+        var (writer, owner) = (nodes.Replicas[new NodeId(1)], nodes.Replicas[new NodeId(3)]);
+        for (var job = 0; job < 20; job++) End(nodes, Submit(nodes, $"k{job}", Small));
+        Assert.Null(writer.OverloadReason);
+
+        owner.OnDiskShort(true);
+        nodes.RunFor(2_000);
+        var rejection = Assert.IsType<Refused>(nodes.Ask(1, Command("next", Small, "")));
+        Assert.All([writer, owner], node => Assert.Equal($"New work is rejected. {rejection.Message}", node.OverloadReason));
+
+        owner.OnDiskShort(false);
+        nodes.RunFor(7_000);
+        Assert.All([writer, owner], static node => Assert.Null(node.OverloadReason));
+    }
+
+    [Fact]
     [Trait("Speed", "Long")]
     public void A_full_owner_has_new_work_refused_until_something_is_deleted()
     {
@@ -53,12 +71,14 @@ public sealed class MemoryTests
         nodes.RunFor(2_000);
         Assert.Single(nodes.Notices.OfType<MemoryFull>(), static notice => notice.IsFull);
         Assert.Equal(WorkflowState.Succeeded, End(nodes, stored[0]).State);
+        Assert.All(nodes.Replicas.Values, static node => Assert.Contains("memory of n3", node.OverloadReason, StringComparison.Ordinal));
 
         foreach (var id in stored.Take(10)) Assert.IsType<Operated>(nodes.Ask(1, new DeleteCommand("default", id)));
         nodes.RunFor(2_000);
 
         Assert.Equal(WorkflowState.Succeeded, End(nodes, Submit(nodes, "next", Small)).State);
         Assert.False(nodes.Notices.OfType<MemoryFull>().Last().IsFull);
+        Assert.All(nodes.Replicas.Values, static node => Assert.Null(node.OverloadReason));
     }
 
     [Fact]
