@@ -75,7 +75,7 @@ internal sealed class NodeMetrics
 
     public void ApiCall(string route, string status) => _apiCalls.Add(1, Label("method", route), Label("status", status));
 
-    internal static KeyValuePair<string, object?> Label(string name, string value) => new(name, value);
+    internal static KeyValuePair<string, object?> Label(string name, string value) => new(name, ControlCharacters.Escape(value));
 
     internal static Measurement<long> Labelled(long value, string label, string name) => new(value, Label(label, name));
 

@@ -131,6 +131,19 @@ public sealed class TaskCounterTests
         await slow.CancelAsync();
     }
 
+    [Fact]
+    public async Task An_error_code_reaches_the_metrics_without_control_characters()
+    {
+        await using var node = await MeteredNode.StartAsync();
+        using var worker = await StartWorkerAsync(node);
+
+        await node.RunAsync("tasks: [{ id: a, tool: 'mail:reject', retry: { max_attempts: 1 } }]");
+
+        await node.ExpectAsync(1, "swim_task_failures_total", "mail:reject");
+        Assert.Contains(@"code=""A\\u001b[2J\\u202eB""", await node.ScrapeAsync(), StringComparison.Ordinal);
+        await worker.StopAsync();
+    }
+
     private static async Task<IHost> StartWorkerAsync(MeteredNode node)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
@@ -149,6 +162,9 @@ public sealed class TaskCounterTests
 
         [SwimTask("mail:bounce")]
         public static int Bounce() => throw new IOException("The mailbox is full.");
+
+        [SwimTask("mail:reject")]
+        public static int Reject() => throw new TaskFailedException("A\u001b[2J\u202eB", "No.");
 
         [SwimTask("mail:hang")]
         public static Task HangAsync(CancellationToken cancellation) => Task.Delay(Timeout.Infinite, cancellation);
