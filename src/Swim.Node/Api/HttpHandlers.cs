@@ -62,7 +62,7 @@ internal static class HttpHandlers
     {
         var (http, batch) = (exchange.Http, (SubmitWorkflowsRequest)exchange.Request);
         if (http.Request.Query.Count > 0) throw ApiErrors.Invalid("This path accepts no query. Put the fields into each entry's request.");
-        await RequestBody.ReadMessageAsync(http.Request, batch).ConfigureAwait(false);
+        await RequestBody.ReadBatchAsync(http.Request, batch).ConfigureAwait(false);
         if (NamespaceRouting.NamespaceOf(http) is { } namespaceName) ApplyNamespace(namespaceName, batch);
         await exchange.RespondAsync().ConfigureAwait(false);
     }

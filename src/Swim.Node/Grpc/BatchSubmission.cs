@@ -18,8 +18,6 @@ namespace Swim.Node.Grpc;
 /// </summary>
 internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, ServerCallContext context)
 {
-    public const int EntriesMax = 1_000;
-
     // A standard gRPC client accepts responses of up to 4 MiB. Once a response exceeds this size, warnings are dropped and errors are
     // shortened.
     private const int TextBytesMax = 1 << 20;
@@ -52,7 +50,8 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
 
     private async Task<SubmitWorkflowsResponse> ServeAllAsync(int count, IEnumerable<Entry> entries)
     {
-        if (count > EntriesMax) throw ApiErrors.Invalid($"The call has {count} entries; the limit is {EntriesMax}. Split it.");
+        // A call from the same process isn't serialized, so nothing has counted its entries yet.
+        if (count > EntryLimits.BatchMax) throw EntryLimits.BatchTooLarge();
         var trace = HttpCall.TraceOf(context);
         using var deadline = new CoreCalls(node).DeadlineOf(context, TimeSpan.Zero);
         var cancel = deadline?.Token ?? context.CancellationToken;

@@ -5,6 +5,7 @@ using Swim.Client.Jobs;
 using Swim.Client.Workflows;
 using Swim.Core.Workflows;
 using Swim.Node.Calls;
+using Swim.Node.Serving;
 using Swim.V1;
 
 namespace Swim.Node.Grpc;
@@ -46,7 +47,7 @@ internal static partial class JobRequestReader
     /// <summary>Throws an API error if the request is invalid. The caller must have reserved the memory for parsing.</summary>
     public static Submission Read(EnqueueJobRequest request)
     {
-        var job = Encode(TargetOf(request), ArgumentsOf(request.ArgumentsJson), OptionsOf(request));
+        var job = Encode(request);
         if (request is { CallId.Length: > 0, Key: "" }) throw ApiErrors.Invalid("call_id needs a key. Set the job key, or omit call_id.");
         if (request.ConcurrencyKey.Length > SchedulingReader.KeyLengthMax)
             throw ApiErrors.Invalid($"concurrency_key can have up to {SchedulingReader.KeyLengthMax} characters. Shorten it.");
@@ -61,8 +62,9 @@ internal static partial class JobRequestReader
         return job with { Warnings = [.. job.Warnings.Select(WithApiNames)] };
     }
 
-    private static Submission Encode(JobTarget target, byte[] arguments, JobOptions options)
+    private static Submission Encode(EnqueueJobRequest request)
     {
+        var (target, arguments, options) = (TargetOf(request), ArgumentsOf(request.ArgumentsJson), OptionsOf(request));
         try
         {
             return JobDocument.Encode(target, arguments, options);
@@ -71,7 +73,7 @@ internal static partial class JobRequestReader
         {
             // A message about StepOptions is advice for the author of the C# method.
             var isAboutCode = invalid.Message.Contains(nameof(StepOptions), StringComparison.Ordinal);
-            throw ApiErrors.Invalid(isAboutCode ? invalid.Message : WithApiNames(invalid.Message));
+            throw ApiErrors.Invalid(isAboutCode ? invalid.Message : WithApiDurations(WithApiNames(invalid.Message), request));
         }
     }
 
@@ -92,7 +94,7 @@ internal static partial class JobRequestReader
             "MAJORITY" => true,
             _ => throw ApiErrors.Invalid($"'{DocumentPath.Shorten(request.Consistency)}' is not a consistency: use any or majority."),
         };
-        return new JobTarget(request.Handler, request.Aliases, isWorkflow, needsMajority);
+        return new JobTarget(request.Handler, JobMapping.AliasesOf(request.Aliases), isWorkflow, needsMajority);
     }
 
     private static byte[] ArgumentsOf(string json)
@@ -162,6 +164,16 @@ internal static partial class JobRequestReader
 
     private static string WithApiNames(string message) =>
         CSharpName().Replace(message, static name => ApiNames.GetValueOrDefault(name.Value, name.Value));
+
+    // The client shows a duration as a TimeSpan, which isn't what the caller has sent.
+    private static string WithApiDurations(string message, EnqueueJobRequest request) => DurationField().Replace(message, match =>
+    {
+        var field = match.Groups["field"].Value;
+        return FormattableString.Invariant($"{field} ({EnqueueJobRequest.Descriptor.FindFieldByName(field).Accessor.GetValue(request)})");
+    });
+
+    [GeneratedRegex(@"\b(?<field>delay_ms|max_delay_ms|backoff_ms|max_backoff_ms|timeout_ms) \([-\d.:]+\)")]
+    private static partial Regex DurationField();
 
     // A word after a colon or a quote is part of the caller's own text, such as a handler's name.
     [GeneratedRegex(@"(?<![\w:'])[A-Z]\w+(\.[A-Z]\w+)?")]

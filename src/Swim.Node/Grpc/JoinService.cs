@@ -9,6 +9,7 @@ namespace Swim.Node.Grpc;
 /// Implements the <c>Join</c> gRPC service, which gives the cluster key to a new node. The <c>AccessGate</c> has already verified the
 /// node's join token.
 /// </summary>
+[BindServiceMethod(typeof(CountingBinder), nameof(CountingBinder.Bind))]
 internal sealed class JoinService(NodeParts parts) : V1.Join.JoinBase
 {
     // Keys are rotated after a leak. Anyone who has the old key can sign a join token, and must not be given the new key.

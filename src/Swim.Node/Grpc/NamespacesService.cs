@@ -9,6 +9,7 @@ using Swim.V1;
 namespace Swim.Node.Grpc;
 
 /// <summary>Implements the <c>Namespaces</c> gRPC service, which sets and lists the limits of namespaces.</summary>
+[BindServiceMethod(typeof(CountingBinder), nameof(CountingBinder.Bind))]
 internal sealed class NamespacesService(IApiNode node) : Namespaces.NamespacesBase
 {
     private readonly CoreCalls _core = new(node);

@@ -16,6 +16,7 @@ namespace Swim.Node.Grpc;
 /// Implements the <c>Schedules</c> gRPC service for recurring jobs. Each method validates the request, converts it to a command, and sends
 /// the command to the state core.
 /// </summary>
+[BindServiceMethod(typeof(CountingBinder), nameof(CountingBinder.Bind))]
 internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBase
 {
     private readonly CoreCalls _core = new(node);

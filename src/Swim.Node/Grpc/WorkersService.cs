@@ -10,6 +10,7 @@ namespace Swim.Node.Grpc;
 /// Implements the <c>Workers</c> gRPC service, through which workers connect to receive tasks, and operators list workers and pause pools.
 /// The same code serves external workers and the handlers in this process.
 /// </summary>
+[BindServiceMethod(typeof(CountingBinder), nameof(CountingBinder.Bind))]
 internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
 {
     /// <summary>This is enough for the largest output, however its JSON is escaped.</summary>

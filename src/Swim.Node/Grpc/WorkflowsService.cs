@@ -20,6 +20,7 @@ namespace Swim.Node.Grpc;
 /// Implements the <c>Workflows</c> gRPC service. Each method validates the request, converts it to a command, sends the command to the
 /// state core, and converts the reply. HTTP requests and in-process calls use the same methods.
 /// </summary>
+[BindServiceMethod(typeof(CountingBinder), nameof(CountingBinder.Bind))]
 internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBase
 {
     private const int WaitMsMax = 30_000;
@@ -67,7 +68,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         {
             Options = options,
             IsNewCall = request.CallIsNew,
-            Aliases = JobMapping.AliasesOf(request),
+            Aliases = JobMapping.AliasesOf(request.Aliases),
             EnqueuedBy = JobMapping.OriginOf(request),
             Trace = document.UsesTrace || NodeSpans.HasListeners ? TraceOf(context) : "",
         };

@@ -31,6 +31,7 @@ internal static class JobBody
         var body = await RequestBody.ParseJsonAsync(request).ConfigureAwait(false);
         if (body is not { Members: [{ Name: "jobs", Value: { Kind: DocumentKind.List } jobs }] })
             throw ApiErrors.Invalid("""The body must have only a list of jobs, as in {"jobs": [{"handler": "mail:send"}]}.""");
+        if (jobs.Items.Count > EntryLimits.BatchMax) throw EntryLimits.BatchTooLarge();
         foreach (var (index, item) in jobs.Items.Index())
         {
             var job = new EnqueueJobRequest();

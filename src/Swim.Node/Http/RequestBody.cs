@@ -78,11 +78,12 @@ internal static class RequestBody
         fields.Set(field, await ReadTextAsync(request).ConfigureAwait(false));
     }
 
-    /// <summary>Reads a body that is a whole request message, by the protobuf JSON mapping.</summary>
-    public static async Task ReadMessageAsync(HttpRequest request, IMessage message)
+    /// <summary>Reads a body that is a whole batch, by the protobuf JSON mapping.</summary>
+    public static async Task ReadBatchAsync(HttpRequest request, IMessage message)
     {
         if (!request.HasJsonContentType()) throw Unsupported("Content-Type must be application/json.");
         var text = await ReadTextAsync(request).ConfigureAwait(false);
+        EntryLimits.CheckJsonBatch(Encoding.UTF8.GetBytes(text));
         try
         {
             message.MergeFrom(JsonParser.Default.Parse(text, message.Descriptor).ToByteArray());

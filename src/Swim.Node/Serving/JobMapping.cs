@@ -53,13 +53,12 @@ internal static class JobMapping
         return new SubmissionOptions { Headers = JsonOf(headers), FailureHandler = failureHandler };
     }
 
-    public static IReadOnlyList<string> AliasesOf(SubmitWorkflowRequest request)
+    public static IReadOnlyList<string> AliasesOf(IReadOnlyList<string> aliases)
     {
-        if (request.Aliases.Count == 0) return [];
-        if (request.Aliases.Count > AliasesMax)
-            throw ApiErrors.Invalid($"There are {request.Aliases.Count} aliases; the limit is {AliasesMax}.");
-        foreach (var alias in request.Aliases) RequestText.Check("Each of aliases", alias);
-        return [.. request.Aliases];
+        if (aliases.Count == 0) return [];
+        if (aliases.Count > AliasesMax) throw ApiErrors.Invalid($"There are {aliases.Count} aliases; the limit is {AliasesMax}.");
+        foreach (var alias in aliases) RequestText.Check("Each of aliases", alias);
+        return [.. aliases];
     }
 
     public static WorkflowId? OriginOf(SubmitWorkflowRequest request)

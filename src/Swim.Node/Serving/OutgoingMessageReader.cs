@@ -43,7 +43,7 @@ internal sealed class OutgoingMessageReader(WorkflowCompiler compiler, Func<Pars
             Definition = compiled.Definition,
             Input = message.HasSignal ? compiled.Input : default,
             Options = options,
-            Aliases = JobMapping.AliasesOf(start),
+            Aliases = JobMapping.AliasesOf(start.Aliases),
         };
     }
 
@@ -68,6 +68,7 @@ internal sealed class OutgoingMessageReader(WorkflowCompiler compiler, Func<Pars
 
     private static V1.SubmitWorkflowRequest Parse(ByteString start)
     {
+        EntryLimits.Check(new(start.Memory), static () => V1.SubmitWorkflowRequest.Descriptor);
         try
         {
             return V1.SubmitWorkflowRequest.Parser.ParseFrom(start);
