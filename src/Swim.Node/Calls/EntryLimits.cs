@@ -3,6 +3,7 @@ using System.Text.Json;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Swim.Client.Jobs;
+using Swim.Core.Workflows;
 using static Google.Protobuf.WireFormat;
 
 namespace Swim.Node.Calls;
@@ -21,6 +22,9 @@ internal static class EntryLimits
     /// that they may have.
     /// </summary>
     public const int TotalMax = 250_000;
+
+    // The limit for one field of a job or workflow in JSON, which is copied several times on its way into a message.
+    private const int JsonFieldMax = 10_000;
 
     // An entry has at least two bytes, so a request of this size is within every limit.
     private const int UncountedBytesMax = 2 * BatchMax;
@@ -51,6 +55,21 @@ internal static class EntryLimits
         {
             // The parser stops at the same place, and its message names the field.
         }
+    }
+
+    /// <summary>Checks the fields of a request in parsed JSON, before they are converted to a message.</summary>
+    public static void CheckJsonFields(IEnumerable<DocumentMember> fields)
+    {
+        var total = 0;
+        foreach (var field in fields)
+        {
+            var entries = CountEntries(field.Value);
+            if (entries > JsonFieldMax) throw TooMany($"'{DocumentPath.Shorten(field.Name)}'", JsonFieldMax);
+            if ((total += entries + 1) > TotalMax) throw TooMany("The request", TotalMax);
+        }
+
+        static int CountEntries(DocumentNode value) =>
+            value.Items.Sum(static item => 1 + CountEntries(item)) + value.Members.Sum(static member => 1 + CountEntries(member.Value));
     }
 
     public static RpcException BatchTooLarge() => TooMany("The batch", BatchMax);

@@ -22,7 +22,9 @@ internal static class JobBody
     /// <summary>Reads one job into <paramref name="fields"/>. The body is optional, because the query can have all the fields.</summary>
     public static async Task ReadAsync(HttpRequest request, RequestFields fields)
     {
-        if (await RequestBody.ParseJsonAsync(request).ConfigureAwait(false) is { } job) Read(job, fields);
+        if (await RequestBody.ParseJsonAsync(request).ConfigureAwait(false) is not { } job) return;
+        EntryLimits.CheckJsonFields(LimitedFieldsOf(job));
+        Read(job, fields);
     }
 
     /// <summary>Reads a batch. Every job gets <paramref name="namespaceName"/>, unless that is null.</summary>
@@ -32,6 +34,7 @@ internal static class JobBody
         if (body is not { Members: [{ Name: "jobs", Value: { Kind: DocumentKind.List } jobs }] })
             throw ApiErrors.Invalid("""The body must have only a list of jobs, as in {"jobs": [{"handler": "mail:send"}]}.""");
         if (jobs.Items.Count > EntryLimits.BatchMax) throw EntryLimits.BatchTooLarge();
+        EntryLimits.CheckJsonFields(jobs.Items.SelectMany(LimitedFieldsOf));
         foreach (var (index, item) in jobs.Items.Index())
         {
             var job = new EnqueueJobRequest();
@@ -49,6 +52,10 @@ internal static class JobBody
             batch.Jobs.Add(job);
         }
     }
+
+    // The arguments become one string, however many values they have.
+    private static IEnumerable<DocumentMember> LimitedFieldsOf(DocumentNode job) =>
+        job.Members.Where(static member => member.Name != ArgumentsProperty);
 
     private static void Read(DocumentNode job, RequestFields fields)
     {

@@ -148,9 +148,10 @@ internal static class RequestBody
         if (utf8.Length > DocumentLimits.JsonBytesMax && IsRequestMessage(utf8))
             throw TooLarge($"The request has {utf8.Length} bytes, with its document and input; as JSON it can have "
                 + $"{DocumentLimits.JsonBytesMax}. Pass large data by reference.");
-        return JsonDocumentReader.Read(utf8).TryGet(out var root, out _) && root.Members.Any(static member => member.Name == DocumentField)
-            ? root.ToJsonObject()
-            : null;
+        if (!JsonDocumentReader.Read(utf8).TryGet(out var root, out _)) return null;
+        if (!root.Members.Any(static member => member.Name == DocumentField)) return null;
+        EntryLimits.CheckJsonFields(root.Members);
+        return root.ToJsonObject();
     }
 
     // Looks for a top-level `document` property without building a tree, because the body is too large to parse.

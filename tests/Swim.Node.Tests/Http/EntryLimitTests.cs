@@ -48,12 +48,25 @@ public sealed class EntryLimitTests(LiveNode node) : IClassFixture<LiveNode>
     [InlineData("/v1/batches", """{"entries":[""", "{}", "]}", 1_000)]
     [InlineData("/v1/batches", """{"entries":[{"request":{"aliases":[""", "\"\"", "]}}]}", 250_000)]
     [InlineData("/v1/job-batches", """{"jobs":[""", "{}", "]}", 1_000)]
-    public async Task A_batch_in_JSON_is_rejected_at_its_limit(string path, string start, string entry, string end, int limit)
+    [InlineData("/v1/job-batches", """{"jobs":[{"aliases":[""", "\"\"", "]}]}", 10_000)]
+    [InlineData("/v1/jobs", """{"handler":"a:b","aliases":[""", "\"\"", "]}", 10_000)]
+    [InlineData("/v1/workflows", """{"document":"","aliases":[""", "\"\"", "]}", 10_000)]
+    public async Task A_request_in_JSON_is_rejected_at_its_limit(string path, string start, string entry, string end, int limit)
     {
         using var response = await node.PostAsync(path, start + string.Join(',', Enumerable.Repeat(entry, Many)) + end, "application/json");
 
         Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
         Assert.Contains($"the limit is {limit}.", (string)(await LiveNode.JsonAsync(response))["message"]!, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_values_in_the_arguments_of_a_job_are_no_entries()
+    {
+        var arguments = $"{{\"ids\":[{string.Join(',', Enumerable.Range(0, 20_000))}]}}";
+
+        using var response = await node.PostAsync("/v1/jobs", $"{{\"handler\":\"a:b\",\"arguments\":{arguments}}}", "application/json");
+
+        Assert.Equal(HttpStatusCode.Created, response.StatusCode);
     }
 
     [Fact]
