@@ -12,7 +12,7 @@ internal sealed record ClusterOptions
           --rounds N         Measured rounds of each workload. The default is 3.
           --seconds N        Length of a measured round. The default is 10.
           --warm-up-limit N  Longest warm-up of each workload, in seconds. The default is 60 for each process.
-          --compare          Also runs release 0.6.0, in alternating rounds.
+          --compare          Also runs release 0.7.0, in alternating rounds.
           --tls              Turns on TLS.
         """;
 

@@ -8,7 +8,7 @@ namespace Swim.Benchmarks.Cluster;
 internal sealed class ClusterReport(IReadOnlyList<ClusterResult> results)
 {
     public const string Current = "current";
-    public const string Release = "0.6.0";
+    public const string Release = "0.7.0";
 
     // Message types that are rarer than this, per job, are left out of the description of a round.
     private const double MessagesPerJobMin = 0.005;
