@@ -41,6 +41,12 @@ internal sealed class TurnContext(ReplicaSettings settings, Prng prng)
     /// </summary>
     public bool IsTimerTurn { get; set; }
 
+    /// <summary>
+    /// True if the cluster has three or more members, this node reaches no majority of them, and it may not decide alone. The others may
+    /// then be running, so this node must do nothing that overrides them.
+    /// </summary>
+    public bool IsInMinority => settings.DecideAloneAfter != TimeSpan.Zero && Placement?.LacksMajority == true;
+
     public void Begin(Now now, Outbox outbox) => (Now, Outbox) = (now, outbox);
 
     public void SetPlacement(PlacementView placement) => Placement = placement;
