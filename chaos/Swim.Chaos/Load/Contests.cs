@@ -85,11 +85,11 @@ internal sealed class Contests(IReadOnlyList<ServerAddress> servers, string fold
         try
         {
             var answer = await _callers.Clients[(number + side) % _callers.Count].SubmitAsync(request);
-            return new Entry(effect, answer.WorkflowId, IsRejected: false);
+            return new Entry(effect, answer.WorkflowId, IsRejected: false, IsConfirmed: !answer.KeyUnconfirmed);
         }
         catch (SwimException failure)
         {
-            return new Entry(effect, null, IsRejected: failure.Code == "KEY_TAKEN");
+            return new Entry(effect, null, IsRejected: failure.Code == "KEY_TAKEN", IsConfirmed: !failure.IsKeyUnconfirmed);
         }
     }
 
@@ -128,8 +128,9 @@ internal sealed class Contests(IReadOnlyList<ServerAddress> servers, string fold
 
     private string? CheckKey(Entry[] pair, Dictionary<string, WorkflowState> states)
     {
-        foreach (var (effect, id, isRejected) in pair)
+        foreach (var (effect, id, isRejected, isConfirmed) in pair)
         {
+            if (!isConfirmed) continue;
             if (isRejected && RunsOf(effect) > 0) return $"{effect} got KEY_TAKEN, and ran";
             if (id is not null && states[id] != WorkflowState.Succeeded) return $"{effect} was acknowledged, and is {states[id]}";
         }
@@ -138,5 +139,5 @@ internal sealed class Contests(IReadOnlyList<ServerAddress> servers, string fold
     }
 
     /// <summary>One of the two calls with a key. A call that has no workflow and wasn't rejected has an unknown outcome.</summary>
-    private sealed record Entry(string Effect, string? WorkflowId, bool IsRejected);
+    private sealed record Entry(string Effect, string? WorkflowId, bool IsRejected, bool IsConfirmed);
 }

@@ -9,7 +9,7 @@ namespace Swim.Cli.Commands;
 internal static class SubmitCommand
 {
     private const string UnconfirmedKeyWarning =
-        "swim: warning: The key was assigned without a majority of its owners, so another workflow with the same key may also run.";
+        "swim: warning: The key is unconfirmed without a majority of its owners, so another workflow may still get it.";
 
     public static Command Create(CommandRunner runner)
     {

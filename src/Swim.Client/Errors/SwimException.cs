@@ -55,8 +55,8 @@ public class SwimException : Exception
     public string? Holder { get; init; }
 
     /// <summary>
-    /// Gets a value indicating whether <see cref="Holder"/> was given its key without confirmation by a majority of the nodes that store
-    /// the key. If so, other work with the same key may also run.
+    /// Gets a value indicating whether no majority of the nodes has confirmed that <see cref="Holder"/> has its key. If so, other work
+    /// may still get the key.
     /// </summary>
     public bool IsKeyUnconfirmed { get; init; }
 

@@ -49,7 +49,8 @@ public sealed class WorkflowFailedException : Exception
     {
         var first = FirstFailed(workflow);
         var outcome = $"Workflow {workflow.WorkflowId} ({workflow.Name}) ended {CallFailure.NameOf(workflow.State)}";
-        if (first is null) return $"{outcome}.";
+        if (first is null)
+            return workflow.SupersededBy is [_, ..] holder ? $"{outcome}. Workflow {holder} has replaced it." : $"{outcome}.";
         var otherFailures = workflow.Tasks.Count(static task => task.State == TaskState.Failed) - 1;
         var error = first.Error is { } taskError ? $"{taskError.Code}: {taskError.Message}" : "no reason given";
         return $"{outcome}: task '{first.Id}' failed in attempt {first.Attempt}: {error}{(otherFailures > 0 ? $" (and {otherFailures} more)" : "")}";

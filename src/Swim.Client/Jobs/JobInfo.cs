@@ -17,8 +17,8 @@ public sealed record JobInfo(string Id, string? Key = null, bool IsExisting = fa
     public string Id { get => IsInOutbox ? throw WorkflowHandle.CreateNoIdError() : field; init; } = Id;
 
     /// <summary>
-    /// Gets a value indicating whether the job was given its job key without confirmation by a majority of the nodes that store the key.
-    /// If so, a job that was enqueued with the same job key on the other side of a network partition may also run.
+    /// Gets a value indicating whether no majority of the nodes has confirmed the job key yet. If so, the job is stored, and normally
+    /// waits for a majority. It is cancelled if a job from the other side of a network partition gets the key.
     /// </summary>
     public bool IsKeyUnconfirmed { get; init; }
 

@@ -57,12 +57,10 @@ public sealed class WorkflowHandle
     public AckLevel Acked { get; internal init; }
 
     /// <summary>
-    /// Gets a value indicating whether the workflow was given its key without confirmation by a majority of the nodes that store the key.
-    /// If so, a workflow that was submitted with the same key on the other side of a network partition may also run.
+    /// Gets a value indicating whether no majority of the nodes has confirmed the workflow's key yet. If so, the workflow is stored, and
+    /// normally waits for a majority. It is cancelled if a workflow from the other side of a network partition gets the key.
     /// </summary>
-    /// <remarks>
-    /// The value is always <see langword="false"/> if the key has fewer than three owners, or a rule other than the default.
-    /// </remarks>
+    /// <remarks>The value is always <see langword="false"/> in a cluster of one or two nodes.</remarks>
     public bool IsKeyUnconfirmed { get; internal init; }
 
     /// <summary>Gets the warnings about a new submission, such as a task that no worker can currently run.</summary>

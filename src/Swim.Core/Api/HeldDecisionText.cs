@@ -14,10 +14,11 @@ internal sealed class HeldDecisionText(TurnContext turn, QuorumChecker checker, 
     /// <summary>Describes a decision that the cells call for. <paramref name="check"/> is null if this node isn't running one.</summary>
     public string Describe(DecisionKind kind, int task, int bucket, QuorumCheck? check)
     {
-        var alternative = kind == DecisionKind.Key
-            ? "To decide without a quorum, submit the workflow again with the same key."
-            : "The node setting DecideAloneAfter determines when this node decides without a quorum.";
-        return $"Waits for a quorum before {ActionOf(kind, task)}.{DescribeMissingMembers(bucket, check)} {alternative}";
+        var minority = kind == DecisionKind.Key && turn.IsInMinorityOrDemoted
+            ? " This node reaches no majority of the members, which may have a job with the same key."
+            : "";
+        return $"Waits for a quorum before {ActionOf(kind, task)}.{minority}{DescribeMissingMembers(bucket, check)} "
+            + "The node setting DecideAloneAfter determines when this node decides without a quorum.";
     }
 
     /// <summary>Returns sentences about the members that the check lacks, each with a leading space.</summary>

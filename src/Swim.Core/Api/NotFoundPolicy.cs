@@ -8,7 +8,7 @@ namespace Swim.Core.Api;
 /// Decides when enough owners have replied "not found" for <c>CommandRelay</c> to report that something doesn't exist. Normally that takes
 /// a majority of the bucket's home owners (the owners that the ring assigns). Lookups of keys and schedules can do without some owners that
 /// are down, so that a cluster of two can answer during a deployment. To repair with a node means to copy the writes that are missing here
-/// from it. See docs/internals/state.md.
+/// from it. A node that reaches no majority of the members never tells a client "not found". See docs/internals/state.md.
 /// </summary>
 internal sealed class NotFoundPolicy(TurnContext turn, RepairedPeerTracker repairedPeers)
 {
@@ -23,7 +23,11 @@ internal sealed class NotFoundPolicy(TurnContext turn, RepairedPeerTracker repai
         var placement = turn.Placement;
         var homeOwners = placement.Map.HomeOwners(relay.Command.Bucket).ToArray();
         var missing = Array.FindAll(homeOwners, home => !relay.NotFoundBy.Contains(home));
-        if (2 * missing.Length < homeOwners.Length) return notFound;
+
+        // Even if most owners are on this side, the other side can have accepted the workflow. Replaced members aren't running.
+        var isInMinority = relay.IsFromClient && turn.IsInMinorityOrDemoted && notFound.Code != "TASK_NOT_FOUND"
+            && !AreAllMissingMembersReplaced();
+        if (2 * missing.Length < homeOwners.Length && !isInMinority) return notFound;
         var haveAllAnswered = placement.ActingOwners(relay.Command.Bucket).All(relay.NotFoundBy.Contains) && missing.All(placement.IsDown);
         if (!haveAllAnswered || missing.Length == 0 || turn.IsDiskFull) return null;
 
@@ -35,7 +39,7 @@ internal sealed class NotFoundPolicy(TurnContext turn, RepairedPeerTracker repai
             return hasOwnerAnswered && missing.All(repairedPeers.IsStoppedAndRepaired) ? OwnerDownRejection(missing[0]) : null;
         // Clients read a schedule before they create it, and the survivor of a crash must still be able to do that.
         var mustBeCertain = relay is { IsFromClient: true, Command: not ScheduleCommand { Action: ScheduleAction.Get } };
-        return missing.Where(owner => !CanSkip(owner, hasOwnerAnswered, mustBeCertain)).ToList() is [var needed, ..]
+        return missing.Where(owner => isInMinority || !CanSkip(owner, hasOwnerAnswered, mustBeCertain)).ToList() is [var needed, ..]
             ? OwnerDownRejection(needed)
             : notFound;
     }
@@ -50,6 +54,9 @@ internal sealed class NotFoundPolicy(TurnContext turn, RepairedPeerTracker repai
         if (owner == placement.Partner) return hasOwnerAnswered && repairedPeers.HasRepairedWith(owner) && (wasStopped || !mustBeCertain);
         return repairedPeers.HasAny && (placement.IsReplaced(owner) || (hasOwnerAnswered && wasStopped));
     }
+
+    private bool AreAllMissingMembersReplaced() =>
+        turn.Placement.OtherHolders.Where(turn.Placement.IsDown).ToList() is [_, ..] down && down.TrueForAll(turn.Placement.IsReplaced);
 
     private Refused OwnerDownRejection(NodeId owner)
     {

@@ -23,7 +23,8 @@ namespace Swim.Core.Api;
 /// <item>If the namespace has limits, <c>SubmissionServer.RequestAdmission</c> asks the node that enforces them.</item>
 /// <item><c>RunWriter.WriteDefinition</c> stores the workflow, <c>JobKeyServer.OnStored</c> applies the key's rule, and
 /// <c>PlanningWorklist.PlanNow</c> plans the workflow in the same turn.</item>
-/// <item>If the key is a user's, the reply waits in <c>KeyWaitTable</c> until this workflow or another has been given the key.</item>
+/// <item>If the key is a user's, the reply waits in <c>KeyWaitTable</c> until this workflow or another has been given the key. If
+/// that decision is postponed, neither this step nor step 2 waits, and the reply says that the key is unconfirmed.</item>
 /// <item><c>DurabilityWaitTable.Add</c> sends the reply once enough owners have the workflow.</item>
 /// </list>
 /// <para>
@@ -60,7 +61,7 @@ internal sealed class SubmissionServer(
     /// <summary>Returns the reply, or null if the reply is sent later.</summary>
     public Reply? Serve(CommandOrigin caller, SubmitCommand submit) => Serve(new PendingSubmission(caller, submit));
 
-    /// <summary>Continues a submission once the key of the proposal that it waited for is decided.</summary>
+    /// <summary>Continues a submission once the key of the proposal that it waited for is decided, or that is postponed.</summary>
     public Reply? OnKeyDecided(KeyWait wait, WorkflowCells proposal) => wait switch
     {
         KeyWait.BeforeStoring => ServeAgain(wait.Submission),
@@ -72,12 +73,16 @@ internal sealed class SubmissionServer(
     {
         var submit = pending.Command;
         if (submit.Options is { IsReusable: true }) return ServeWithReusableKey(pending, JobKeys.Resolve(submit));
-        return submit.Key.Length > 0 && FindUndecidedProposal(submit) is { } proposal
-            ? AwaitKey(new KeyWait.BeforeStoring(pending), proposal)
-            : Store(pending, submit);
+        if (submit.Key.Length == 0 || FindUndecidedProposal(submit) is not { } proposal || Keys.Decide(proposal) != KeyProgress.Checking)
+            return Store(pending, submit);
+        KeyWaits.Add(proposal.Id, new KeyWait.BeforeStoring(pending));
+        return null;
     }
 
-    private Reply? ServeWithReusableKey(PendingSubmission pending, SubmitCommand submit) => JobKeys.Decide(submit) switch
+    private Reply? ServeWithReusableKey(PendingSubmission pending, SubmitCommand submit) =>
+        Apply(JobKeys.Decide(submit, Keys.MustHoldCall(submit)), pending, submit);
+
+    private Reply? Apply(KeyDecision decision, PendingSubmission pending, SubmitCommand submit) => decision switch
     {
         KeyDecision.Store or KeyDecision.Repeat => Store(pending, submit),
         KeyDecision.StoreWithArgumentsOf(var newer) => Store(pending, JobKeys.LateReplacements.WithArgumentsOf(newer, submit)),
@@ -111,7 +116,9 @@ internal sealed class SubmissionServer(
 
         var cells = store.Find(submit.Id)!;
         var wait = waits.CreateWait(caller, cells, submit.Ack) with { Existing = isStored && hasPlainKey };
-        return cells.IsKeyUndecided ? AwaitKey(new KeyWait.BeforeAcknowledging(pending, wait), cells) : Acknowledge(cells, wait);
+        if (!hasPlainKey || Keys.Decide(cells) != KeyProgress.Checking) return Acknowledge(cells, wait);
+        KeyWaits.Add(cells.Id, new KeyWait.BeforeAcknowledging(pending, wait));
+        return null;
     }
 
     private void Write(SubmitCommand submit, WorkflowId? supersededBy)
@@ -128,18 +135,11 @@ internal sealed class SubmissionServer(
         Plans.PlanNow(submit.Id);
     }
 
-    private Reply? AwaitKey(KeyWait wait, WorkflowCells proposal)
-    {
-        if (Keys.TryDecide(proposal, hasCaller: wait.Submitted == proposal.Id)) return OnKeyDecided(wait, proposal);
-        KeyWaits.Add(proposal.Id, wait);
-        return null;
-    }
-
     // The wait doesn't cover the choice of the key, which any owner would repeat for a sole proposal. So both share one round trip.
     private Reply? Acknowledge(WorkflowCells cells, DurabilityWait wait)
     {
         if (!cells.IsKeyGuarded) return waits.Add(wait);
-        if (cells.RivalHolder is { } holder) return Reject(wait.Caller, KeyTaken(holder));
+        if (cells is { HasReusableKey: false, RivalHolder: { } holder }) return Reject(wait.Caller, KeyTaken(holder));
         return waits.Add(wait with { IsKeyUnconfirmed = cells.IsKeyUnconfirmed });
     }
 
@@ -188,7 +188,9 @@ internal sealed class SubmissionServer(
     private Refused? Validate(SubmitCommand submit)
     {
         if (!turn.Placement.Acts(submit.Bucket)) return OwnerRejections.NotOwner;
-        if (submit.Key.Length > 0 && HolderOf(submit) is { } holder && holder != submit.Id) return KeyTaken(holder);
+        if (submit.Key.Length > 0 && HolderOf(submit) is { } holder && holder != submit.Id
+            && store.Find(submit.Id)?.IsKeyUndecided != true)
+            return KeyTaken(holder);
         if (store.Find(submit.Id)?.IsComplete == true) return null;
         if (WriterCap.RejectsNewWork(submit.Bucket)) return WriterCap.Rejection;
         if (LevelRequirements.CheckCanStore(turn, store, submit) is { } rejection) return rejection;

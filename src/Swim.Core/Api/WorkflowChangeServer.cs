@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Scheduling;
 using Swim.Core.State;
@@ -13,7 +14,8 @@ namespace Swim.Core.Api;
 /// </summary>
 internal sealed class WorkflowChangeServer(
     TurnContext turn, RunWriter writes, WorkflowFinder finder, DurabilityWaitTable waits, PlanningWorklist plans,
-    PlannerRole plannerRole, QuorumChanges quorum, KeyHistory keyHistory, RunRedirector redirector, HeldDecisions holds)
+    PlannerRole plannerRole, QuorumChanges quorum, KeyHistory keyHistory, RunRedirector redirector, HeldDecisions holds,
+    AbsenceTracker absences)
 {
     public Reply? Cancel(CommandOrigin caller, CancelCommand cancel)
     {
@@ -30,6 +32,8 @@ internal sealed class WorkflowChangeServer(
                 writes.WriteStop(cells, StopCause.Cancelled);
                 if (run is null) plans.PlanNow(cancel.Id);
             }
+
+            if (MayRunElsewhere(cells)) return MinorityAnswers.CancellationUnconfirmed;
 
             // The confirmation may reveal that the method had already decided to continue.
             return quorum.AwaitCommit(
@@ -111,6 +115,12 @@ internal sealed class WorkflowChangeServer(
         return quorum.AwaitCommit(
             caller, run, () => isStop ? redirector.RedirectOrServe(caller, cells, () => waits.Add(wait)) : waits.Add(wait));
     }
+
+    // A quorum confirms the cancellation of a workflow method. For other work, a minority can speak only for what it has accepted since it
+    // was cut off, and not even for that if a user's key gives the same workflow the same ID on the other side.
+    private bool MayRunElsewhere(WorkflowCells cells) => turn.IsInMinorityOrDemoted && cells.MethodRoot is null
+        && (cells.IsOpen || cells.Run!.Outcome == WorkflowState.Cancelled)
+        && !(cells.Root is { } root && absences.WasAcceptedInMinority(root) && (root.HasReusableKey || !root.IsKeyGuarded));
 
     private Reply? AwaitDeletion(CommandOrigin caller, OperateCommand delete) =>
         waits.Add(waits.CreateTombstoneWait(caller, delete.Id) with { PreparedReply = OperationHandler.Done });

@@ -14,7 +14,7 @@ public sealed class UnconfirmedKeyTests
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public async Task Submit_warns_if_the_key_was_assigned_without_a_majority(bool isTaken, bool isUnconfirmed)
+    public async Task Submit_warns_if_the_key_is_unconfirmed(bool isTaken, bool isUnconfirmed)
     {
         await using var node = await FakeNode.StartAsync();
         var error = new Error { Code = "KEY_TAKEN", Message = "Taken.", Holder = FakeNode.WorkflowId, KeyUnconfirmed = isUnconfirmed };
@@ -29,7 +29,7 @@ public sealed class UnconfirmedKeyTests
 
             var run = await CliRun.OfAsync(["submit", file, "--key", "order-1", "-s", node.Address.ToString()]);
 
-            var hasWarned = run.Error.Contains("warning: The key was assigned without a majority", StringComparison.Ordinal);
+            var hasWarned = run.Error.Contains("warning: The key is unconfirmed without a majority", StringComparison.Ordinal);
             Assert.Equal((!isTaken, isUnconfirmed), (run.ExitCode == 0, hasWarned));
         }
         finally

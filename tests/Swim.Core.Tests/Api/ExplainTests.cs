@@ -76,7 +76,7 @@ public sealed class ExplainTests
     {
         var cluster = new KernelCluster(3);
         cluster.Cut(1);
-        var id = Submit(cluster, 1, Majority);
+        var id = Submit(cluster, 1, Majority, key: KernelCluster.GeneratedKey(1));
         cluster.RunFor(3_000);
         var explained = Explain(cluster, 1, id);
         Assert.Equal((new NodeId(1), new NodeId(1)), (explained.Planner, explained.AnsweredBy));

@@ -46,7 +46,7 @@ public sealed class IdempotencyKeyTests
     [Fact]
     public void The_merge_report_of_the_one_that_lost_its_key_names_the_holder_also_where_it_had_ended()
     {
-        var cluster = new KernelCluster(4);
+        var cluster = new KernelCluster(4, adjust: KernelCluster.DecidingAlone);
         var (first, second) = SubmitOnBothSides(cluster, Slow, Short);
         cluster.RunFor(2_000);
         cluster.Heal();
@@ -80,7 +80,7 @@ public sealed class IdempotencyKeyTests
     [Fact]
     public void One_that_had_ended_stays_as_it_is_and_tells_that_it_lost_the_key()
     {
-        var cluster = new KernelCluster(4);
+        var cluster = new KernelCluster(4, adjust: KernelCluster.DecidingAlone);
         var (first, second) = SubmitOnBothSides(cluster, Slow, Short);
         cluster.RunFor(2_000);
         cluster.Heal();

@@ -35,6 +35,9 @@ internal sealed class FlowCluster
 
     public int Door { get; set; } = 1;
 
+    /// <summary>A node without a majority runs the workflow only if this looks generated.</summary>
+    public string Key { get; set; } = "k";
+
     /// <summary>What a task with the value <c>ask</c> gives on a node; null fails.</summary>
     public Func<int, string?> Ask { get; set; } = static _ => null;
 
@@ -46,8 +49,8 @@ internal sealed class FlowCluster
     public FlowCluster Submit(string document, string input = "")
     {
         var (definition, given) = (Loose.Canonical(document), Loose.Bytes(input));
-        Id = WorkflowId.FromKey("default", "k", definition, given);
-        Assert.IsType<Submitted>(Nodes.Ask(Door, new SubmitCommand(Id, "default", "k", definition, given, AckLevel.K)));
+        Id = WorkflowId.FromKey("default", Key, definition, given);
+        Assert.IsType<Submitted>(Nodes.Ask(Door, new SubmitCommand(Id, "default", Key, definition, given, AckLevel.K)));
         return this;
     }
 
@@ -55,6 +58,7 @@ internal sealed class FlowCluster
     public FlowCluster SubmitToBothSides(string document)
     {
         Nodes.Cut(1);
+        Key = KernelCluster.GeneratedKey(1);
         Submit(document).Pass(300);
         Door = 2;
         return Submit(document);

@@ -71,7 +71,8 @@ public sealed class AtMostOnceWorkerTests
     [Fact]
     public void A_workflow_that_the_minority_returns_later_does_not_replace_the_one_that_has_paid()
     {
-        var order = KernelCluster.Submission("""{"tasks": [{"id": "order", "tool": "a:pay", "timeout_ms": 600000}]}""");
+        var order = KernelCluster.Submission(
+            """{"tasks": [{"id": "order", "tool": "a:pay", "timeout_ms": 600000}]}""", KernelCluster.GeneratedKey(1));
         _cluster.Say(1, 1, Hello() with { Id = "minority" });
         _cluster.Say(2, 2, Hello());
         _cluster.RunFor(1_000);

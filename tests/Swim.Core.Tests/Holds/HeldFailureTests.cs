@@ -1,6 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Tests.Control;
+using Swim.Core.Tests.Kernel;
 using Xunit;
 
 namespace Swim.Core.Tests.Holds;
@@ -94,7 +95,7 @@ public sealed class HeldFailureTests
     [Fact]
     public void A_last_attempt_keeps_its_failure_and_is_not_repeated()
     {
-        var cluster = new FlowCluster();
+        var cluster = new FlowCluster { Key = KernelCluster.GeneratedKey(1) };
         cluster.Nodes.Cut(1);
         cluster.Submit("{tasks: [{id: a, echo(bad), retry: {max_attempts: 2, backoff_ms: 10}}]}").Pass(120_000);
         Assert.Equal((WorkflowState.Running, 2), (cluster.Show().State, cluster.Starts.Count));

@@ -73,10 +73,10 @@ public sealed class KeyArbiterTests
         _cluster.Cut(1);
         _cluster.RunFor(2_000);
 
-        var undecided = Assert.IsType<Refused>(_cluster.Ask(1, Job("c"), withinMs: 30_000));
+        var taken = Assert.IsType<Refused>(_cluster.Ask(1, Job("c")));
         Heal();
 
-        Assert.Equal((RefusalReason.Unavailable, WorkflowState.Cancelled, 2), (undecided.Reason, StateOf(0), _started.Count));
+        Assert.Equal((true, WorkflowState.Cancelled, 2), (taken.IsKeyUnconfirmed, StateOf(0), _started.Count));
     }
 
     [Fact]
@@ -100,9 +100,9 @@ public sealed class KeyArbiterTests
         Assert.True(Assert.IsType<Submitted>(_cluster.Ask(1, _rivals[0])).IsKeyUnconfirmed);
         Assert.True(Assert.IsType<Refused>(_cluster.Ask(1, _rivals[1])).IsKeyUnconfirmed);
         Assert.False(Assert.IsType<Submitted>(_cluster.Ask(2, _rivals[1])).IsKeyUnconfirmed);
-        Assert.Equal(_rivals[0].Id, Assert.Single(_cluster.Notices.OfType<KeyUnconfirmed>()).Workflow);
 
         Heal();
+        Assert.Equal(2, _started.Count);
         Assert.Equal(_rivals[1].Id, Assert.IsType<Refused>(_cluster.Ask(1, _rivals[0])).Holder);
     }
 

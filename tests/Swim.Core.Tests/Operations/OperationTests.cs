@@ -36,7 +36,7 @@ public sealed class OperationTests
     [Fact]
     public void Resuming_never_undoes_a_cancel()
     {
-        var cluster = new FlowCluster().Submit($"{{{Two}, finally:[{{id:f, echo(1)}}]}}").Pass(500);
+        var cluster = new FlowCluster(decidesAlone: true).Submit($"{{{Two}, finally:[{{id:f, echo(1)}}]}}").Pass(500);
         cluster.SetPause(true);
         cluster.Pass(2_000).Nodes.Cut(1);
         cluster.Cancel();

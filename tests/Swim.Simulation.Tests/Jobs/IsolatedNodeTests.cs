@@ -30,7 +30,7 @@ public sealed class IsolatedNodeTests
         cluster.Inflict(new CutFault([0], others));
         cluster.Inflict(new CutFault(others, [0]));
 
-        var submissions = Enumerable.Range(0, Jobs).Select(static job => SealingCluster.Submission($"k{job}")).ToList();
+        var submissions = Enumerable.Range(0, Jobs).Select(static job => SealingCluster.Submission($"{job:x32}")).ToList();
         submissions.ForEach(Submit);
         cluster.RunFor(TimeSpan.FromSeconds(44));
 

@@ -109,6 +109,44 @@ public sealed class NewestCallTests
     }
 
     [Theory, InlineData(true), InlineData(false)]
+    public void A_call_that_a_minority_has_held_never_restores_older_arguments(bool arrivesLast)
+    {
+        const string Newer = """{"name":"job","tasks":[{"id":"b","tool":"builtin:echo","arguments":{"value":2}}]}""";
+        var cluster = new JobCluster(3);
+        var heal = cluster.Split();
+        cluster.Run(15);
+        var older = cluster.Draw();
+        if (!arrivesLast) cluster.Enqueue(KeyPolicy.Replace, call: older);
+        cluster.Run(1);
+        var newer = cluster.Enqueue(KeyPolicy.Replace, Newer, node: 1).Id;
+        cluster.Run(5);
+        var held = cluster.Enqueue(KeyPolicy.Replace, call: older).Id;
+
+        heal();
+
+        // A row that was committed after the newer job had started is run again, with that job's arguments.
+        var successor = arrivesLast ? held with { Content = newer.Content } : newer;
+        Assert.Equal((WorkflowState.Cancelled, successor), (cluster.StateOf(held), cluster.View(held).SupersededBy));
+        Assert.Equal(WorkflowState.Succeeded, cluster.StateOf(successor));
+        cluster.Enqueue(KeyPolicy.Replace, call: older);
+    }
+
+    [Fact]
+    public void A_held_job_yields_to_a_holder_that_has_been_archived()
+    {
+        var cluster = new JobCluster(3);
+        var heal = cluster.Split();
+        cluster.Run(15);
+        var holder = Assert.IsType<Submitted>(cluster.Nodes.Ask(SealingCluster.Submission(Key, Quick), node: 1)).Id;
+        var held = cluster.Submit(Key, Slow);
+        cluster.Run(10);
+
+        heal();
+
+        Assert.Equal((WorkflowState.Cancelled, holder), (cluster.StateOf(held), cluster.View(held).SupersededBy));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
     public void A_bulk_retry_leaves_an_outdated_job_out_for_its_whole_retention(bool isCancelled)
     {
         var cluster = new JobCluster(adjust: static world => world.Retention = SealingCluster.Keeping(40));

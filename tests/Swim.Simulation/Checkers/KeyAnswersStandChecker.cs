@@ -6,7 +6,10 @@ using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
 
-/// <summary>A submission that got <c>KEY_TAKEN</c> never starts, and one that was acknowledged keeps its key.</summary>
+/// <summary>
+/// A submission that got a confirmed <c>KEY_TAKEN</c> never starts, one that was acknowledged as confirmed keeps its key, and only one
+/// workflow with a key starts.
+/// </summary>
 internal sealed class KeyAnswersStandChecker(Workload work) : IChecker, IObserver
 {
     private readonly HashSet<WorkflowId> _started = [];
@@ -21,8 +24,8 @@ internal sealed class KeyAnswersStandChecker(Workload work) : IChecker, IObserve
     public string? FindViolation(Simulator cluster) => (
         from submission in work.Submissions
         where submission.HasRival
-        let wrong = FindWrongAnswer(submission.Id)
-        where wrong is not null && !Keys.ExcusesLoss(submission.Id)
+        let wrong = FindWrongAnswer(submission.Id) ?? FindSecondStart(submission.Id)
+        where wrong is not null && !(Keys.MayChangeHands(submission.Id) && Keys.ExcusesLoss(submission.Id))
         select $"{submission.Id} with the key {submission.Key} {wrong}").FirstOrDefault();
 
     public void OnTaskStarted(int node, StartTask task) => OnStarted(task.Attempt);
@@ -30,6 +33,10 @@ internal sealed class KeyAnswersStandChecker(Workload work) : IChecker, IObserve
     public void OnAssigned(SimAttempt attempt) => OnStarted(attempt.Id);
 
     private void OnStarted(AttemptId attempt) => _started.Add(work.Cluster.Evidence.Writes.RootOf(attempt.Workflow));
+
+    private string? FindSecondStart(WorkflowId id) => !_started.Contains(id) ? null
+        : _started.Where(other => other.Place == id.Place && other != id).Select(static other => $"has started, and so has {other}")
+            .FirstOrDefault();
 
     private string? FindWrongAnswer(WorkflowId id)
     {

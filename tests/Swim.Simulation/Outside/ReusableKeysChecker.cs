@@ -1,3 +1,4 @@
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.State;
 using Swim.Simulation.Checkers;
@@ -80,6 +81,8 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
     {
         if (calls.Find(call => call.Answer is not null && IsLost(cluster, call, calls, ends)) is { } lost)
             return $"call {lost.Id} of {lost.Key} was answered with {lost.Answer} at {lost.AnsweredAt}, and no job has run for it";
+        if (calls.Find(call => call.Job is { } job && evidence.Keys.WasStartedInMinority(job)) is { } started)
+            return $"{started.Job} of {started.Key} was stored and started without a majority";
         if (calls.Find(call => WasStoppedWithoutCause(call, calls)) is { } stopped)
             return $"{stopped.Answer} of {stopped.Key} was stopped before any later call had been sent";
         if (calls.Find(call => WasSkippedForFinishedJob(cluster, call, ends)) is { } skipped)
@@ -91,7 +94,12 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
 
     private bool WasStoppedWithoutCause(KeyCall call, List<KeyCall> calls) => call.Owns(call.Answer)
         && evidence.Writes.Of(call.Answer!.Value).FirstOrDefault(static write => write.Kind == CellKind.Phase) is { } stop
-        && !calls.Exists(other => other.Id > call.Id && other.SentAt <= stop.At) && !HadTwoCoordinators(stop.Workflow, stop.At, calls);
+        && !calls.Exists(other => other.Id > call.Id && other.SentAt <= stop.At) && !HadTwoCoordinators(stop.Workflow, stop.At, calls)
+        && !WasHeldAndSkipped(stop.Workflow);
+
+    // The rule of a job that a minority has held is applied later, and may skip it for an earlier job.
+    private bool WasHeldAndSkipped(WorkflowId job) => evidence.Writes.SubmissionsOf(job).Any(
+        static write => CellPayloads.Definition(write.Cell).Options is { IsKeyGuarded: true, Policy: not KeyPolicy.Replace });
 
     private bool WasSkippedForFinishedJob(Simulator cluster, KeyCall call, ILookup<ulong?, HandlerCall> ends)
     {
@@ -102,7 +110,7 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
         if (success is null) return false;
         var mayBeUnknown = success.IsLost || writes.Exists(write => evidence.WasUninformed(write, missed => missed == success))
             || WasMissedByDisruptedOwner(success, call);
-        return !(mayBeUnknown && cluster.Excuses.Use(Excuse.SkippedForCancelledJob, call.Id));
+        return !(mayBeUnknown && ExcusesSkip(cluster, call));
     }
 
     // An owner may skip a call without writing anything, so no write shows that it had missed the success.
@@ -147,7 +155,8 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
     private bool IsLost(Simulator cluster, KeyCall call, List<KeyCall> calls, ILookup<ulong?, HandlerCall> ends)
     {
         var holder = calls.Find(other => other.Owns(call.Answer))!;
-        var standIns = calls.FindAll(other => other.Job is not null && other.Id >= holder.Id);
+        var first = WasHeldAndSkipped(call.Answer!.Value) ? FirstCallThatStandsFor(holder, calls) : holder;
+        var standIns = calls.FindAll(other => other.Job is not null && other.Id >= first.Id);
         if (standIns.Exists(other => ends.Contains(other.Job?.Place)) || calls.Exists(other => other.Job is null && other.Id > call.Id))
             return false;
         // Why such a job may fail is for the checker of all acknowledged work.
@@ -156,8 +165,17 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
         if (standIns.Exists(HasLostAllCopies)) return !cluster.Excuses.Use(Excuse.AllCopiesLost, call.Id);
         var mayLackNote = IsSkip(call) && HadTwoCoordinators(call.Answer!.Value, cluster.Elapsed, calls)
             && calls.Exists(other => other.Job is null && other.Id > holder.Id);
-        return !(mayLackNote && cluster.Excuses.Use(Excuse.SkippedForCancelledJob, call.Id));
+        return !(mayLackNote && ExcusesSkip(cluster, call));
     }
+
+    private bool ExcusesSkip(Simulator cluster, KeyCall call) =>
+        !evidence.Keys.WasSkippedInMinority(call.Id) && cluster.Excuses.Use(Excuse.SkippedForCancelledJob, call.Id);
+
+    // A held job that is skipped for an earlier one passes its calls on, as a job that is superseded does.
+    private KeyCall FirstCallThatStandsFor(KeyCall held, List<KeyCall> calls) => calls
+        .Where(other => other.Job is { } job && other.Id < held.Id && evidence.Writes.Of(job)
+            .Any(write => write.Kind == CellKind.SkippedCall && CellPayloads.Read(write.Cell, CallId.Read) >= held.Id))
+        .Append(held).MinBy(static other => other.Id)!;
 
     private Job? JobOf(KeyCall call) => transcript.Find(call.Owns(call.Answer) ? call.Answer!.Value : call.Job!.Value);
 

@@ -39,19 +39,27 @@ internal sealed class JobKeyServer(
     }
 
     /// <summary>Returns what must happen to a resolved submission. It writes nothing.</summary>
-    public KeyDecision Decide(SubmitCommand submit)
+    /// <param name="submit">The submission.</param>
+    /// <param name="isHeld">The result of <c>KeyArbiter.MustHoldCall</c>.</param>
+    public KeyDecision Decide(SubmitCommand submit, bool isHeld)
     {
         // Any owner can answer a repeated call, and doesn't need the key's state for that.
         var stored = FindStored(submit);
         if (stored is { } id && !IsPartlyStored(id)) return new KeyDecision.Repeat();
         var newer = LateReplacements.FindNewerJob(submit);
-        var state = ReadState(submit.Namespace, submit.KeyPlace, OpenJobsOf(submit.Namespace, submit.KeyPlace)) with { NewerJob = newer };
+        var jobs = OpenJobsOf(submit.Namespace, submit.KeyPlace);
+        var state = ReadState(submit.Namespace, submit.KeyPlace, jobs) with
+        {
+            NewerJob = newer,
+            HeldJobs = isHeld ? [.. jobs.Where(static job => job.AwaitsKey).Select(static job => job.Id)] : [],
+        };
         if (stored is null && CheckCanServe(submit) is { } rejection) return new KeyDecision.Reject(rejection);
         var call = new ArrivingCall(submit.Options!, store.ParseDefinition(submit.Definition)?.Name)
         {
             Aliases = submit.Aliases,
             IsNew = submit.IsNewCall,
             WasAccepted = stored is not null,
+            IsHeld = isHeld,
         };
         return KeyDecision.For(call, state);
     }
@@ -61,7 +69,7 @@ internal sealed class JobKeyServer(
     {
         var cells = store.Find(holder)!;
         keyRules.RecordSkippedCall(cells, submit.Options!.OriginalCall);
-        return waits.Add(waits.CreateWait(caller, cells, submit.Ack) with { Existing = true });
+        return waits.Add(waits.CreateWait(caller, cells, submit.Ack) with { Existing = true, IsKeyUnconfirmed = cells.IsKeyUnconfirmed });
     }
 
     /// <summary>
@@ -115,6 +123,7 @@ internal sealed class JobKeyServer(
 
         history.Write(KeyRecord.OfCancellation(cancel.Namespace, cancel.Place), cancel.Call);
         var cancelled = keyRules.Cancel(jobs, FindCancellation(cancel.Place)!, cancel.By);
+        if (turn.IsInMinorityOrDemoted) return MinorityAnswers.CancellationUnconfirmed;
         var reply =
             new Operated(AckLevel.None, [.. cancelled.Take(Operated.NamedMax).Select(static job => job.Id.ToString())], cancelled.Count);
         // Any owner with the cancellation record derives from it which jobs are cancelled, so the reply waits only for that record to be
@@ -180,7 +189,7 @@ internal sealed class JobKeyServer(
 
         public string? Name => cells.Definition!.Name;
 
-        public bool IsActive => cells.Phase == WorkflowPhase.Active;
+        public bool IsActive => cells is { Phase: WorkflowPhase.Active, RivalHolder: null };
 
         public bool HasStarted => cells.HasStarted;
 

@@ -56,7 +56,7 @@ internal abstract record KeyDecision
         if (state.OpenJobs.FirstOrDefault(job => job.Name != call.Name && !call.Aliases.Contains(job.Name)) is not { } other) return null;
         var message = $"The key belongs to the open workflow {other.Id}, which is '{other.Name}' and not '{call.Name}'. "
             + "Keys are shared in a namespace: give each kind of work its own prefix.";
-        return new Refused(RefusalReason.AlreadyExists, "KEY_TAKEN", message) { Holder = other.Id };
+        return new Refused(RefusalReason.AlreadyExists, "KEY_TAKEN", message) { Holder = other.Id, IsKeyUnconfirmed = call.IsHeld };
     }
 
     // Returns the latest open job that makes the rule skip the call, or null.
@@ -65,7 +65,8 @@ internal abstract record KeyDecision
         // A call that a cancellation has overtaken is stored and cancelled immediately. It then appears in the history, and doesn't affect
         // the workflow that holds the key.
         if (call.Options.OriginalCall < state.Cancellation) return null;
-        return state.OpenJobs.LastOrDefault(job => Skips(call.Options.Policy, job))?.Id;
+        return state.OpenJobs
+            .LastOrDefault(job => Skips(call.Options.Policy, job) && (!call.IsHeld || state.HeldJobs.Contains(job.Id)))?.Id;
     }
 
     private static bool Skips(KeyPolicy policy, IOpenJob holder) => policy switch

@@ -16,6 +16,9 @@ internal sealed record ArrivingCall(SubmissionOptions Options, string? Name)
 
     /// <summary>True if an earlier try of this call was accepted, but only a part of its workflow has reached this node.</summary>
     public bool WasAccepted { get; init; }
+
+    /// <summary>True if this node is in a minority, so that only its held jobs are known to be still open.</summary>
+    public bool IsHeld { get; init; }
 }
 
 /// <summary>What a node knows about one job key when a call arrives.</summary>
@@ -32,6 +35,9 @@ internal sealed record KeyState(CallClock Clock, IReadOnlyList<IOpenJob> OpenJob
     /// <summary>If the arriving call is a <c>Replace</c> that a newer one has overtaken, the job of the newer call.</summary>
     public NewerJob? NewerJob { get; init; }
 
+    /// <summary>The open jobs that are held, because a node in a minority has stored them.</summary>
+    public IReadOnlyList<WorkflowId> HeldJobs { get; init; } = [];
+
     /// <summary>The time of the latest call or request with the key, or 0.</summary>
     public long LatestUs =>
         OpenJobs.Select(static job => job.LatestUs).Append(Cancellation?.UnixUs ?? 0).Append(Replacement?.UnixUs ?? 0).Max();
@@ -47,7 +53,7 @@ internal interface IOpenJob
 
     string? Name { get; }
 
-    /// <summary>False if the workflow was stopped, and is only cleaning up.</summary>
+    /// <summary>False if the workflow was stopped and is only cleaning up, or has lost its key to a rival.</summary>
     bool IsActive { get; }
 
     bool HasStarted { get; }

@@ -9,8 +9,6 @@ namespace Swim.Core.Api;
 /// <summary>A submission that waits for the decision about a proposal's key. The derived type is the reason for the wait.</summary>
 internal abstract record KeyWait(PendingSubmission Submission)
 {
-    public WorkflowId Submitted => Submission.Command.Id;
-
     /// <summary>The submission has found an earlier proposal with its key, so it may turn out to be a repetition or a conflict.</summary>
     public sealed record BeforeStoring(PendingSubmission Submission) : KeyWait(Submission);
 
@@ -20,7 +18,8 @@ internal abstract record KeyWait(PendingSubmission Submission)
 
 /// <summary>
 /// Holds the submissions whose key hasn't been given to a workflow yet (see <c>KeyArbiter</c>). Until then, neither success nor
-/// <c>KEY_TAKEN</c> would be certain. <paramref name="onDecided"/> continues a submission, and returns its reply or null.
+/// <c>KEY_TAKEN</c> would be certain. Once the key is decided or its decision is postponed, <paramref name="onDecided"/> continues a
+/// submission, and returns its reply or null.
 /// </summary>
 internal sealed class KeyWaitTable(
     TurnContext turn, CellStore store, KeyArbiter arbiter, InitialSync initialSync, Func<KeyWait, WorkflowCells, Reply?> onDecided)
@@ -51,6 +50,7 @@ internal sealed class KeyWaitTable(
 
     public void OnTick()
     {
+        arbiter.OnTick();
         if (_waits.Count > 0) _due.UnionWith(_waits.All());
     }
 
@@ -76,7 +76,7 @@ internal sealed class KeyWaitTable(
         {
             // A node that has become a home owner meanwhile must first copy the bucket, which may show that the key is taken.
             if (initialSync.IsInProgress(proposal.Bucket)) return;
-            if (!arbiter.TryDecide(proposal, hasCaller: entries.Exists(entry => entry.Wait.Submitted == workflow))) return;
+            if (arbiter.Decide(proposal) == KeyProgress.Checking) return;
         }
 
         // A resumed submission may wait again, so the entries are removed first.

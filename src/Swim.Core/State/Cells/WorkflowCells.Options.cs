@@ -36,8 +36,8 @@ internal sealed partial class WorkflowCells
     /// <summary>The cell that records such a confirmation, or null.</summary>
     internal Cell? KeyConfirmation => MayHave(CellKind.KeyHeld) ? Find(CellKind.KeyHeld, new Subkey(1)) : null;
 
-    /// <summary>True if the workflow was given its key without a quorum.</summary>
-    internal bool IsKeyUnconfirmed => MayHave(CellKind.KeyHeld) && !IsKeyConfirmed;
+    /// <summary>True if the workflow still waits for its key, or was given it without a quorum.</summary>
+    internal bool IsKeyUnconfirmed => AwaitsKey || (MayHave(CellKind.KeyHeld) && !IsKeyConfirmed);
 
     /// <summary>True if the workflow must not start, because it hasn't been given its key. That may already be final.</summary>
     internal bool AwaitsKey => IsKeyGuarded && !MayHave(CellKind.KeyHeld) && !HasCommittedEntry;

@@ -32,7 +32,7 @@ class JobHandle:
         id: The ID, with which any client can find the job or workflow.
         namespace: Its namespace. An empty string means the default namespace.
         existing: Whether nothing new was stored, because this job or workflow already had the key.
-        key_unconfirmed: Whether no majority could confirm the key, so that a duplicate may run on the other side of a network partition.
+        key_unconfirmed: Whether no majority could confirm the key, so that the job waits, and is cancelled if another gets the key.
         warnings: The node's warnings about the submission, such as that no worker can run it. They are also logged.
     """
 

@@ -13,7 +13,7 @@ export class Job<Result = unknown> {
   /** Whether the key had already been used, so that nothing new was stored. */
   readonly existing: boolean;
 
-  /** Whether no majority has confirmed the key. Work with the same key may then also run on the other side of a network partition. */
+  /** Whether no majority has confirmed the key. The job then waits for one, and is cancelled if another job gets the key. */
   readonly keyUnconfirmed: boolean;
 
   /** The node's warnings, such as that no worker has the handler. */

@@ -80,11 +80,13 @@ function outputOf({ workflowId, outputJson, outputError }: Workflow): unknown {
   return outputJson === '' ? undefined : parseJson(outputJson);
 }
 
-function failureOf({ workflowId: id, name, rollback }: Workflow, state: JobFailedError['state'], task: Task | undefined): JobFailedError {
+function failureOf(workflow: Workflow, state: JobFailedError['state'], task: Task | undefined): JobFailedError {
+  const { workflowId: id, name, rollback, supersededBy } = workflow;
   const { code, message: reason } = task?.error ?? {};
   const outcome = { failed: 'failed', partial: 'partially failed', cancelled: 'was cancelled' }[state];
   const cause = task ? ` Task '${task.id}' failed in attempt ${task.attempt} with ${code ?? 'no error code'}: ${reason ?? ''}` : '';
   const compensation = rollback && rollback.failed > 0 ? ` Its compensation failed too. Run 'swim explain ${id}'.` : '';
-  const message = `${name || 'Workflow'} (${id}) ${outcome}.${cause}${compensation}`;
+  const successor = supersededBy ? ` Workflow ${supersededBy} has replaced it.` : '';
+  const message = `${name || 'Workflow'} (${id}) ${outcome}.${successor}${cause}${compensation}`;
   return new JobFailedError(message, { id, state, code, reason, taskId: task?.id });
 }

@@ -105,7 +105,7 @@ public sealed class ForgettingTests
         var cluster = new KernelCluster(4, forgetting: _quick);
         cluster.RunFor(2_000);
         cluster.Cut(4);
-        var id = Submit(cluster, Slow, node: 4);
+        var id = Submit(cluster, Slow, KernelCluster.GeneratedKey(1), node: 4);
         cluster.RunFor(240_000);
         cluster.Heal();
         cluster.RunFor(10_000);

@@ -58,6 +58,13 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
         writes.Write(new CellKey(cells.Id, CellKind.SkippedCall, default), CellPayloads.Write(call.Write));
     }
 
+    /// <summary>Stops a workflow in favor of another with the same key, which then represents its calls.</summary>
+    public void Supersede(WorkflowCells job, WorkflowCells successor)
+    {
+        RecordSkippedCall(successor, job.LatestRequest);
+        Stop(job, StopCause.Superseded, successor.Id);
+    }
+
     /// <summary>Cancels the workflows of a key that were requested before the cancellation, and returns them.</summary>
     public List<WorkflowCells> Cancel(List<WorkflowCells> jobs, CancellationRecord cancellation, Principal? by)
     {
@@ -94,6 +101,9 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
         if (later.Definition!.Name != job.Definition!.Name && later != newcomer && job != newcomer) return false;
         var replaces = later.Submission!.Options?.Policy == KeyPolicy.Replace;
 
+        // A minority has stored `later`, and the majority may have started `job`. Under the other rules, `later` is the one that yields.
+        if (later.IsKeyGuarded && (!replaces || (later.AwaitsKey && !job.AwaitsKey))) return false;
+
         // A workflow method with a committed journal entry may have acknowledged signals, so a mere duplicate doesn't replace it.
         return job.HasStarted ? job.AwaitsRetry && replaces : !later.HasStarted && (replaces || !job.HasCommittedEntry);
     }
@@ -106,9 +116,7 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
         for (var index = 0; index < jobs.Count - 1; index++)
         {
             var job = jobs[index];
-            if (jobs.Skip(index + 1).LastOrDefault(later => Supersedes(later, job, newcomer)) is not { } successor) continue;
-            RecordSkippedCall(successor, job.LatestRequest);
-            Stop(job, StopCause.Superseded, successor.Id);
+            if (jobs.Skip(index + 1).LastOrDefault(later => Supersedes(later, job, newcomer)) is { } successor) Supersede(job, successor);
         }
     }
 

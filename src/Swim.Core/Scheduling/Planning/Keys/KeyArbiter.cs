@@ -6,59 +6,96 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Scheduling;
 
+/// <summary>How far the decision about a proposal's key has come.</summary>
+internal enum KeyProgress
+{
+    /// <summary>The proposal or a rival holds the key.</summary>
+    Decided,
+
+    /// <summary>Members that are up have yet to answer, so a caller waits for the decision.</summary>
+    Checking,
+
+    /// <summary>The decision waits for members that are down, so a caller is told that the key is unconfirmed.</summary>
+    Postponed,
+}
+
 /// <summary>
 /// Gives a user's key to one of the workflows that were submitted with it. Such a workflow is stored as a proposal, and doesn't start
 /// until it has a <c>KeyHeld</c> cell. Any home owner may write that cell, whether or not it plans the bucket.
 /// </summary>
 /// <remarks>
 /// A sole proposal wins after a quorum check. Of several, the lowest ID wins after every owner has answered, because any of them may
-/// already have chosen one. If that isn't possible, the choice is recorded and reported as unconfirmed.
+/// already have chosen one. A node in a minority never chooses. Any other node eventually stops waiting for absent members, and its choice
+/// is then recorded and reported as unconfirmed.
 /// </remarks>
 internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter writes, HeldDecisions holds)
 {
-    /// <summary>How often to repeat <see cref="ConfirmLoss"/>. It also depends on repairs, which wake no workflow.</summary>
-    public const long LoserPollMs = 2_000;
+    /// <summary>How often to try again while a decision depends on repairs, on time or on a majority, which wake no workflow.</summary>
+    public const long PollMs = 2_000;
 
     // Swim generates the keys with these prefixes, and all submissions with such a key stand for the same work.
-    private static readonly string[] GeneratedPrefixes = ["hf/", "schedule/"];
+    private static readonly string[] GeneratedPrefixes = ["hf/", "hf-lock/", "schedule/"];
+
+    private long _nextSweepTicks = long.MinValue;
+
+    public AbsenceTracker Absences { get; } = new(turn, store);
+
+    /// <summary>Applies the rule of a reusable key to a held job that is about to get that key. Returns false if it can't yet.</summary>
+    public Predicate<WorkflowCells>? TryResolveHeldCall { get; set; }
+
+    /// <summary>Returns true if a call with a reusable key is only stored, and its rule is applied when a majority returns.</summary>
+    /// <remarks>Below level 7, a planner might let the held job supersede another.</remarks>
+    public bool MustHoldCall(SubmitCommand submit) =>
+        turn.IsInMinorityOrDemoted && !HasGeneratedPrefix(submit.Key) && store.System.Level.IsActive(ClusterVersion.V7);
 
     /// <summary>Returns the options to store for a new workflow, which say whether its key must be confirmed.</summary>
     public SubmissionOptions? MarkProposal(SubmitCommand submit, SubmissionOptions? options)
     {
-        var isGuarded = submit.Key.Length > 0 && options?.IsReusable != true && holds.NeedsCheck(submit.Bucket, DecisionKind.Key)
-            && (submit.Options?.IsKeyGuarded == true || !IsGenerated(submit.Key));
+        Absences.Update();
+        var isGuarded = submit.Key.Length > 0 && (options?.IsReusable == true ? MustHoldCall(submit) : MustConfirm(submit));
         if (isGuarded == (options?.IsKeyGuarded == true)) return options;
         return (options ?? new SubmissionOptions()) with { IsKeyGuarded = isGuarded };
     }
 
-    /// <summary>
-    /// Returns true if this workflow or a rival holds the key, after choosing one if that is possible now. Without a majority, a node
-    /// chooses only a workflow whose own caller is still waiting. One that has given up may have been told that the key is taken.
-    /// </summary>
-    public bool TryDecide(WorkflowCells cells, bool hasCaller)
+    /// <summary>Gives the key to this workflow or to a rival, if it is undecided and that is possible now.</summary>
+    public KeyProgress Decide(WorkflowCells cells)
     {
-        if (!cells.IsKeyUndecided) return true;
+        if (!cells.IsKeyUndecided) return KeyProgress.Decided;
+        Absences.Update();
         var lowest = cells.Rivals.Append(cells).MinBy(static proposal => proposal.Id)!;
-        if (!holds.NeedsCheck(cells.Bucket, DecisionKind.Key))
-        {
-            Give(lowest, isConfirmed: false);
-            return true;
-        }
 
-        var decision = BeginCheck(lowest);
-        if (!decision.HasPassed)
+        // A minority begins the check too, so that the wait is reported, and ends as soon as the owners answer.
+        var decision = holds.NeedsCheck(cells.Bucket, DecisionKind.Key) ? BeginCheck(lowest) : null;
+        if (turn.IsInMinorityOrDemoted) return KeyProgress.Postponed;
+        if (decision is null) return Give(lowest, isConfirmed: false);
+        if (decision.Check.PassedTicks is not { } passedTicks)
         {
-            if (!hasCaller || (MayPass(decision) && !IsOverdue(decision))) return false;
-            Give(cells, isConfirmed: false);
-            return true;
+            if (MayDoWithoutQuorum(decision)) return Give(lowest, isConfirmed: false);
+            return MayPass(decision) ? KeyProgress.Checking : KeyProgress.Postponed;
         }
 
         // A former owner may have chosen on an earlier ring, so a tie concerns every member.
         var unsettled = lowest.Rivals.Any() ? UnsettledMembers(decision).ToList() : [];
         foreach (var member in unsettled) Settle(decision, member);
-        if (unsettled.Exists(turn.Placement.CanWrite) && !IsOverdue(decision)) return false;
-        Give(lowest, isConfirmed: unsettled.Count == 0);
-        return true;
+        if (unsettled.TrueForAll(Absences.IsLongAbsent) || turn.Now.Since(passedTicks) >= turn.Settings.AnswerTimeout)
+            return Give(lowest, isConfirmed: unsettled.Count == 0);
+        return unsettled.Exists(turn.Placement.CanWrite) ? KeyProgress.Checking : KeyProgress.Postponed;
+    }
+
+    /// <summary>Returns true if the workflow waits for a check, and is therefore woken when its key can be decided.</summary>
+    public bool AwaitsCheck(WorkflowCells cells) =>
+        holds.Find(cells.Id, HeldDecisions.WholeWorkflow, DecisionKind.Key) is { HasPassed: false };
+
+    /// <summary>Wakes the proposals that no longer have to wait for their checks.</summary>
+    public void OnTick()
+    {
+        Absences.Update();
+        if (turn.IsInMinorityOrDemoted || turn.Now.Ticks < _nextSweepTicks) return;
+        _nextSweepTicks = turn.Now.After(TimeSpan.FromMilliseconds(PollMs));
+        foreach (var decision in holds.Pending.Where(static decision => decision.Kind == DecisionKind.Key).ToList())
+        {
+            if (store.Find(decision.Subject.Workflow) is { IsKeyUndecided: true } && MayDoWithoutQuorum(decision)) holds.Wake(decision);
+        }
     }
 
     /// <summary>Begins or continues the check and the repairs that <see cref="IsLossConfirmed"/> waits for.</summary>
@@ -79,17 +116,22 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
         || (holds.Find(loser.Id, HeldDecisions.WholeWorkflow, DecisionKind.Key) is { HasPassed: true } decision
             && !UnsettledMembers(decision).Any());
 
-    private static bool IsGenerated(string key) => GeneratedKeyFormat.Matches(key)
-        || Array.Exists(GeneratedPrefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal));
+    private static bool HasGeneratedPrefix(string key) =>
+        Array.Exists(GeneratedPrefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal));
+
+    private bool MustConfirm(SubmitCommand submit) => (holds.NeedsCheck(submit.Bucket, DecisionKind.Key) || turn.IsInMinorityOrDemoted)
+        && (submit.Options?.IsKeyGuarded == true || !(GeneratedKeyFormat.Matches(submit.Key) || HasGeneratedPrefix(submit.Key)));
 
     private bool LossNeedsCheck(WorkflowCells loser, WorkflowId holder) =>
         loser.IsKeyGuarded && store.Find(holder) is not ({ IsKeyConfirmed: true } or { HasCommittedEntry: true })
         && holds.NeedsCheck(loser.Bucket, DecisionKind.Key);
 
-    // If a check has already begun for the same proposals, this returns it.
+    // If a check has already begun for the same proposals, this returns it. One that has passed in a minority is repeated, because the
+    // other members may have decided since.
     private HeldDecision BeginCheck(WorkflowCells cells)
     {
-        var facts = cells.Rivals.Aggregate(cells.IsKeyUndecided ? 0UL : 1, static (hash, rival) => hash ^ rival.Id.Content);
+        var state = (2 * Absences.EndedMinorities) + (cells.IsKeyUndecided ? 0UL : 1);
+        var facts = cells.Rivals.Aggregate(state, static (hash, rival) => hash ^ rival.Id.Content);
         var isSoleProposal = cells.IsKeyUndecided && !cells.Rivals.Any();
         return holds.Hold(cells, HeldDecisions.WholeWorkflow, DecisionKind.Key, facts, needsAll: !isSoleProposal);
     }
@@ -112,12 +154,30 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
         return 2 * owners.Count(turn.Placement.CanWrite) > owners.Length && !holds.Checker.IsBlocked(decision.Check);
     }
 
-    private bool IsOverdue(HeldDecision decision) => turn.Now.Since(decision.SinceTicks) >= turn.Settings.AnswerTimeout;
-
-    private void Give(WorkflowCells holder, bool isConfirmed)
+    // The caller has a majority of the members. Most of one bucket's owners can still be absent, or unable to catch up without an absent
+    // member. By default, their keys don't wait for an operator. Owners that are up but silent may be confirming a rival.
+    private bool MayDoWithoutQuorum(HeldDecision decision)
     {
+        var placement = turn.Placement;
+        if (turn.Settings.DecideAloneAfter is not null && holds.TryRelease(decision)) return true;
+        var owners = placement.Map.HomeOwners(decision.Check.Bucket).ToArray();
+        return 2 * owners.Count(IsGivenUp) >= owners.Length
+            || (holds.Checker.IsBlocked(decision.Check) && placement.OtherHolders.Where(placement.IsDown).All(IsGivenUp));
+
+        bool IsGivenUp(NodeId member) => Absences.IsLongAbsent(member)
+            && (turn.Settings.DecideAloneAfter is null || placement.WasStopped(member, placement.EpochOf(member)));
+    }
+
+    private KeyProgress Give(WorkflowCells holder, bool isConfirmed)
+    {
+        if (Assertions.Enabled) Assertions.Check(!turn.IsInMinorityOrDemoted, "a node in a minority decides no key");
+        if (holder.HasReusableKey && !TryResolveHeldCall!(holder)) return KeyProgress.Checking;
         holds.Remove(holder.Id, HeldDecisions.WholeWorkflow, DecisionKind.Key);
+
+        // The rule has replaced the job with a copy, which is its rival.
+        if (!holder.IsKeyUndecided) return KeyProgress.Decided;
         writes.Write(new CellKey(holder.Id, CellKind.KeyHeld, new Subkey(isConfirmed ? 1UL : 0)), CellPayloads.Empty);
         if (!isConfirmed) turn.Outbox.Notify(new KeyUnconfirmed(holder.Id));
+        return KeyProgress.Decided;
     }
 }

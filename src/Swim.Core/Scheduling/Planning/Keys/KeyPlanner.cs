@@ -25,7 +25,7 @@ internal sealed class KeyPlanner(
         keys.ConfirmLoss(cells, holder);
         if (!keys.IsLossConfirmed(cells, holder))
         {
-            replans.AddAfter(KeyArbiter.LoserPollMs, cells.Id, HeldDecisions.WholeWorkflow);
+            replans.AddAfter(KeyArbiter.PollMs, cells.Id, HeldDecisions.WholeWorkflow);
             return;
         }
 
@@ -41,7 +41,10 @@ internal sealed class KeyPlanner(
     public bool HoldForKey(WorkflowCells cells)
     {
         if (!cells.AwaitsKey) return false;
-        if (cells.IsKeyUndecided && keys.TryDecide(cells, hasCaller: false))
+
+        // Held jobs that replace each other would otherwise stay open until a majority returns. A workflow method needs a majority anyway.
+        if (cells is { HasReusableKey: true, Phase: not WorkflowPhase.Active, Method: null, HasStarted: false }) return false;
+        if (cells.IsKeyUndecided && keys.Decide(cells) == KeyProgress.Decided)
         {
             foreach (var rival in cells.Rivals) replans.AddNow(rival.Id);
             YieldKey(cells);
@@ -49,6 +52,8 @@ internal sealed class KeyPlanner(
 
         // A tie also depends on repairs and on time, which wake no workflow.
         if (cells.IsKeyUndecided && cells.SharesPlace) replans.AddDelayed(cells.Id);
+        else if (cells.IsKeyUndecided && !keys.AwaitsCheck(cells))
+            replans.AddAfter(KeyArbiter.PollMs, cells.Id, HeldDecisions.WholeWorkflow);
         return cells.IsKeyUndecided || (cells.AwaitsKey && cells.Phase == WorkflowPhase.Active);
     }
 }

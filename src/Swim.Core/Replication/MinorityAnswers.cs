@@ -1,0 +1,25 @@
+using Swim.Core.Contract;
+
+namespace Swim.Core.Replication;
+
+/// <summary>What a node may say about job keys, cancellations and lookups while the other members may be working without it.</summary>
+internal static class MinorityAnswers
+{
+    /// <summary>The reply to a cancellation that such a node has stored. Clients repeat it on another node.</summary>
+    public static readonly Refused CancellationUnconfirmed = new(
+        RefusalReason.Unavailable, JournalAgreement.NoQuorum,
+        "This node has stored the cancellation, but reaches no majority of the members, which may run the work until they receive it. "
+        + "Repeat the call on another node, or later.")
+    {
+        RetryAfter = TimeSpan.FromSeconds(1),
+    };
+
+    extension(TurnContext turn)
+    {
+        /// <summary>
+        /// Like <c>IsInMinority</c>, but time doesn't end it for a demoted node, which knows that a majority is running.
+        /// </summary>
+        public bool IsInMinorityOrDemoted =>
+            turn.IsInMinority || (turn.Placement.IsDemoted && turn.Settings.DecideAloneAfter != TimeSpan.Zero);
+    }
+}

@@ -1,0 +1,299 @@
+using Swim.Core.Api;
+using Swim.Core.Contract;
+using Swim.Core.Membership;
+using Swim.Core.Primitives;
+using Swim.Core.Tests.Control;
+using Swim.Core.Tests.Kernel;
+using Xunit;
+
+namespace Swim.Core.Tests.Holds;
+
+/// <summary>Job keys, cancellations and lookups on a node that reaches no majority of the members.</summary>
+public sealed class MinorityKeyTests
+{
+    private const string Key = "order";
+
+    private readonly List<string> _started = [];
+    private KernelCluster _cluster = null!;
+    private LinkReport _firstNodeLinks = LinkReport.None;
+
+    private int[] Owners => [.. _cluster.Replicas[new NodeId(1)].Placement!.Map
+        .HomeOwners(Buckets.BucketOf(WorkflowId.PlaceOf("default", Key))).ToArray().Select(static owner => (int)owner.Value)];
+
+    [Fact]
+    public void A_command_that_arrives_long_after_its_caller_has_lost_the_key_runs_no_second_job()
+    {
+        Start(3, cut: [1]);
+        var (winner, loser) = (Job("winner"), Job("loser"));
+        Assert.False(Submit(2, winner).IsKeyUnconfirmed);
+        Assert.False(Assert.IsType<Refused>(_cluster.Ask(3, loser)).IsKeyUnconfirmed);
+        _cluster.RunFor(17_000);
+
+        _cluster.Give(3, 1, new Forward(1, loser));
+        _cluster.RunFor(2_000);
+        Heal();
+
+        Assert.Equal(["winner"], _started);
+        Assert.Equal((WorkflowState.Cancelled, winner.Id), OutcomeOf(loser.Id));
+    }
+
+    [Fact]
+    public void A_demoted_node_decides_no_key_however_long_it_waits()
+    {
+        Start(3, decideAloneAfter: TimeSpan.FromSeconds(5));
+        _cluster.IsLost = static (from, to, _) => from != to && (from.Value == 1 || to.Value == 1);
+        _firstNodeLinks = LinkReport.None with { IsCutOff = true };
+        _cluster.Announce();
+
+        Assert.True(Submit(1, Job("a")).IsKeyUnconfirmed);
+        _cluster.RunFor(90_000);
+
+        Assert.Empty(_started);
+    }
+
+    [Theory]
+    [InlineData(KeyPolicy.Once)]
+    [InlineData(KeyPolicy.SkipWhileOpen)]
+    [InlineData(KeyPolicy.SkipUntilStarted)]
+    [InlineData(KeyPolicy.Replace)]
+    internal void A_minority_only_stores_its_calls_and_one_job_runs_after_the_merge(KeyPolicy policy)
+    {
+        Start(3, cut: [1]);
+        var first = Submit(1, Job("first", policy));
+        _cluster.RunFor(100);
+        var second = _cluster.Ask(1, Job("second", policy));
+        _cluster.RunFor(70_000);
+
+        Assert.True(first.IsKeyUnconfirmed);
+        Assert.True(second is Submitted { IsKeyUnconfirmed: true } or Refused { Code: "KEY_TAKEN", IsKeyUnconfirmed: true });
+        Assert.Empty(_started);
+        var waiting = policy == KeyPolicy.Replace ? ((Submitted)second).Id : first.Id;
+        var explained = Assert.IsType<Explained>(_cluster.Ask(1, new ExplainCommand("default", waiting, "")));
+        Assert.Contains("reaches no majority", Assert.Single(explained.Tasks).Text, StringComparison.Ordinal);
+
+        Heal();
+        Assert.Equal([policy == KeyPolicy.Replace ? "second" : "first"], _started);
+        Assert.Empty(_cluster.Notices.OfType<KeyUnconfirmed>());
+    }
+
+    [Theory]
+    [InlineData(KeyPolicy.Once, false)]
+    [InlineData(KeyPolicy.SkipWhileOpen, false)]
+    [InlineData(KeyPolicy.SkipWhileOpen, true)]
+    [InlineData(KeyPolicy.SkipUntilStarted, true)]
+    internal void A_held_job_yields_to_the_open_job_of_the_majority(KeyPolicy policy, bool isDelayed)
+    {
+        Start(3, cut: [1]);
+        var holder = Submit(2, isDelayed ? Delayed("majority", policy) : Slow("majority", policy)).Id;
+        _cluster.RunFor(1_000);
+        var held = Submit(1, Job("minority", policy)).Id;
+
+        Heal();
+        _cluster.RunFor(30_000);
+
+        Assert.Equal(["majority"], _started);
+        Assert.Equal((WorkflowState.Cancelled, holder), OutcomeOf(held));
+    }
+
+    [Theory]
+    [InlineData(KeyPolicy.SkipUntilStarted)]
+    [InlineData(KeyPolicy.Replace)]
+    internal void A_held_job_runs_after_a_job_that_the_majority_has_started(KeyPolicy policy)
+    {
+        Start(3, cut: [1]);
+        var earlier = Submit(2, Slow("earlier", policy)).Id;
+        _cluster.RunFor(1_000);
+        Assert.False(Submit(1, Job("later", policy)).Existing);
+
+        Heal();
+        Assert.Equal(["earlier"], _started);
+        _cluster.RunFor(20_000);
+
+        Assert.Equal(["earlier", "later"], _started);
+        Assert.Equal((WorkflowState.Succeeded, null), OutcomeOf(earlier));
+    }
+
+    [Fact]
+    public void A_minority_skips_no_call_for_a_job_that_the_majority_may_have_cancelled()
+    {
+        Start(3);
+        var cancelled = Submit(2, Delayed("cancelled", KeyPolicy.SkipWhileOpen)).Id;
+        _cluster.RunFor(500);
+        _cluster.Cut(1);
+        _cluster.RunFor(2_000);
+        Assert.IsType<CancelAccepted>(_cluster.Ask(2, new CancelCommand("default", cancelled)));
+
+        Assert.False(Submit(1, Job("later", KeyPolicy.SkipWhileOpen)).Existing);
+        Heal();
+
+        Assert.Equal(["later"], _started);
+    }
+
+    [Fact]
+    public void A_held_replacement_supersedes_a_job_that_is_still_waiting()
+    {
+        Start(3, cut: [1]);
+        var earlier = Submit(2, Delayed("earlier", KeyPolicy.Replace)).Id;
+        _cluster.RunFor(1_000);
+        var later = Submit(1, Job("later", KeyPolicy.Replace)).Id;
+
+        Heal();
+
+        Assert.Equal(["later"], _started);
+        Assert.Equal((WorkflowState.Cancelled, later), OutcomeOf(earlier));
+    }
+
+    [Theory]
+    [InlineData(KeyPolicy.SkipWhileOpen)]
+    [InlineData(KeyPolicy.Replace)]
+    internal void A_call_that_both_sides_have_stored_runs_once(KeyPolicy policy)
+    {
+        Start(3, cut: [1]);
+        var row = Slow("row", policy);
+        Submit(2, row);
+        _cluster.RunFor(1_000);
+        Submit(1, row);
+
+        Heal();
+        _cluster.RunFor(30_000);
+
+        Assert.Equal(["row"], _started);
+        Assert.Equal((WorkflowState.Succeeded, null), OutcomeOf(row.Id));
+    }
+
+    [Fact]
+    public void A_cancellation_by_key_is_unconfirmed_and_takes_effect_after_the_merge()
+    {
+        Start(3, cut: [1]);
+        var job = Submit(2, Delayed("a", KeyPolicy.Replace)).Id;
+        _cluster.RunFor(1_000);
+
+        AssertUnavailable(_cluster.Ask(1, new CancelKeyCommand("default", Key, NewCall())));
+        Heal();
+
+        Assert.Equal((WorkflowState.Cancelled, null), OutcomeOf(job));
+    }
+
+    [Fact]
+    public void Only_the_cancellation_of_a_job_that_the_minority_has_accepted_is_certain()
+    {
+        Start(3);
+        var shared = Submit(1, Delayed("shared", key: KernelCluster.GeneratedKey(1))).Id;
+        _cluster.RunFor(500);
+        _cluster.Cut(1);
+        var own = Submit(1, Delayed("own", key: KernelCluster.GeneratedKey(2))).Id;
+
+        AssertUnavailable(_cluster.Ask(1, new CancelCommand("default", shared)));
+        AssertUnavailable(_cluster.Ask(1, new CancelCommand("default", shared)));
+        Assert.IsType<CancelAccepted>(_cluster.Ask(1, new CancelCommand("default", own)));
+        Heal();
+
+        Assert.All([shared, own], job => Assert.Equal((WorkflowState.Cancelled, null), OutcomeOf(job)));
+    }
+
+    [Fact]
+    public void Most_owners_in_a_minority_of_the_members_report_nothing_as_missing_and_decide_no_key()
+    {
+        Start(5);
+        var side = Owners[..2];
+        _cluster.Cut(side);
+        _cluster.RunFor(2_000);
+        var job = Job("a");
+
+        Command[] lookups =
+            [new FindCommand("default", Key), new GetCommand("default", job.Id, TimeSpan.Zero), new CancelCommand("default", job.Id)];
+        Assert.All(lookups, lookup => AssertUnavailable(_cluster.Ask(side[0], lookup, withinMs: 30_000)));
+        Assert.True(Submit(side[0], job).IsKeyUnconfirmed);
+        _cluster.RunFor(5_000);
+        Assert.Empty(_started);
+
+        Heal();
+        Assert.Equal(["a"], _started);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_majority_of_the_members_waits_a_minute_for_the_owners_unless_it_must_never_decide_alone(bool isInfinite)
+    {
+        Start(5, decideAloneAfter: isInfinite ? TimeSpan.MaxValue : null);
+        var owners = Owners;
+        _cluster.Kill(owners[0]);
+        _cluster.Kill(owners[1]);
+        _cluster.RunFor(2_000);
+
+        Assert.True(Submit(owners[2], Job("a")).IsKeyUnconfirmed);
+        _cluster.RunFor(50_000);
+        Assert.Empty(_started);
+        _cluster.RunFor(15_000);
+
+        Assert.Equal(isInfinite ? 0 : 1, _started.Count);
+        Assert.Equal(_started.Count, _cluster.Notices.OfType<KeyUnconfirmed>().Count());
+    }
+
+    [Fact]
+    public void Time_in_a_minority_does_not_count_as_waiting_for_the_owners()
+    {
+        Start(5);
+        var owners = Owners;
+        _cluster.Cut(owners[2]);
+        _cluster.RunFor(2_000);
+        Submit(owners[0], Job("majority"));
+        Submit(owners[2], Job("minority"));
+        _cluster.RunFor(90_000);
+
+        // The members that don't own the key are the first to be reachable again.
+        _cluster.Cut([.. Enumerable.Range(1, 5).Except(owners)]);
+        _cluster.RunFor(10_000);
+        Heal();
+
+        Assert.Equal(["majority"], _started);
+    }
+
+    private static void AssertUnavailable(Reply reply) => Assert.Equal(RefusalReason.Unavailable, Assert.IsType<Refused>(reply).Reason);
+
+    private void Start(int nodes, int[]? cut = null, TimeSpan? decideAloneAfter = null)
+    {
+        _cluster = new KernelCluster(
+            nodes, meta: (node, usual) => node == 1 ? usual with { Links = _firstNodeLinks } : usual,
+            adjust: (_, usual) => usual with { DecideAloneAfter = decideAloneAfter })
+        {
+            OnStart = start => _started.Add(start.TaskName),
+        };
+        _cluster.CatchUp();
+        Assert.IsType<LevelAccepted>(_cluster.Ask(1, new RaiseLevelCommand(ClusterVersion.V7)));
+        _cluster.RunFor(1_000);
+        if (cut is null) return;
+        _cluster.Cut(cut);
+        _cluster.RunFor(2_000);
+    }
+
+    private void Heal()
+    {
+        _cluster.Heal();
+        _cluster.RunFor(10_000);
+    }
+
+    private CallId NewCall() => new(_cluster.NowMs * CallId.UsPerMs, 1);
+
+    private SubmitCommand Job(string task, KeyPolicy policy = KeyPolicy.Once) => Call($"{{id: {task}, echo(1)}}", policy, Key);
+
+    private SubmitCommand Slow(string task, KeyPolicy policy) => Call($"{{id: {task}, after(20000, 1)}}", policy, Key);
+
+    private SubmitCommand Delayed(string task, KeyPolicy policy = KeyPolicy.Once, string key = Key) =>
+        Call($"{{id: w, wait_for: {{delay: 20s}}}}, {{id: {task}, depends_on: [w], echo(1)}}", policy, key);
+
+    private SubmitCommand Call(string tasks, KeyPolicy policy, string key)
+    {
+        var plain = KernelCluster.Submission(Loose.Json($"{{name: job, tasks: [{tasks}]}}"), key);
+        if (policy == KeyPolicy.Once) return plain;
+        var options = new SubmissionOptions { Policy = policy, Call = NewCall() };
+        return plain with { Id = options.AdjustId(plain.Id), Options = options };
+    }
+
+    private Submitted Submit(int node, SubmitCommand job) => Assert.IsType<Submitted>(_cluster.Ask(node, job));
+
+    private (WorkflowState, WorkflowId?) OutcomeOf(WorkflowId job)
+    {
+        var view = Assert.IsType<Shown>(_cluster.Ask(2, new GetCommand("default", job, TimeSpan.Zero))).View;
+        return (view.State, view.SupersededBy);
+    }
+}
