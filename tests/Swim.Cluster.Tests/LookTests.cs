@@ -86,7 +86,7 @@ public sealed class LookTests
         Assert.Equal(0, (await client.StatusAsync()).WorkflowsRunning);
     }
 
-    // The only cell of a new cluster is its language level.
+    // A new cluster has two cells. They say that it is new, and which language level it uses.
     private static Task AssertNothingIsStoredAsync(SwimClient client) =>
-        TestCluster.UntilAsync("only the level is stored", async () => (await client.StatusAsync()).Cells == 1);
+        TestCluster.UntilAsync("only the level is stored", async () => (await client.StatusAsync()).Cells == 2);
 }

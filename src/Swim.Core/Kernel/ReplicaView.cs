@@ -198,6 +198,9 @@ internal abstract class ReplicaView
     /// <summary>The highest level whose cell is in any log record so far, or 0. Pass it to <c>CellLog.RequireLevel</c>.</summary>
     internal int StoredLevel => Store.System.Level.Read(Store);
 
+    /// <inheritdoc cref="LevelRaiser.IsAwaitingCountdown"/>
+    internal bool CanRaiseLevel => Placement is not null && Replicator.LevelRaiser.IsAwaitingCountdown;
+
     /// <inheritdoc cref="LevelRaiser.Remaining"/>
     internal TimeSpan? TimeUntilLevelRises => Placement is null ? null : Replicator.LevelRaiser.Remaining;
 

@@ -12,6 +12,8 @@ internal static class NodeHealth
 {
     private const string PausedMessage = "The cluster was restored and is paused: no task starts until 'swim cluster resume'.";
     private const string AwaitsPartnerMessage = "The node has just started, and is still copying the work of the other member.";
+    private const string OldLevelMessage = "All members are upgraded, but some fixes apply only at the new language level. "
+        + "Run 'swim level raise' once you no longer need to be able to downgrade.";
 
     public static HealthCheckResult Of(NodeParts node)
     {
@@ -21,6 +23,7 @@ internal static class NodeHealth
         string?[] problems =
         [
             node.State.IsClusterPaused ? PausedMessage : null,
+            node.State.CanRaiseLevel ? OldLevelMessage : null,
             node.Membership.Links.Problem,
             node.Membership.Discovery?.Problem is { } problem ? SettingNames.ReplaceFlags(problem) : null,
             node.Options.StorageProblem is { } storage ? SettingNames.ReplaceFlags(storage) : null,

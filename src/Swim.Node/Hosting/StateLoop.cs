@@ -78,6 +78,7 @@ internal sealed class StateLoop : IDisposable
     private volatile bool _areTimestampsRejected;
     private volatile bool _isClusterPaused;
     private volatile bool _isDiskFull;
+    private volatile bool _canRaiseLevel;
     private volatile bool _waitsForDisk;
     private volatile Refused? _rejection;
     private volatile BucketSet? _preferredBuckets;
@@ -189,6 +190,9 @@ internal sealed class StateLoop : IDisposable
 
     /// <summary>True while the disk is full.</summary>
     public bool IsDiskFull => _isDiskFull;
+
+    /// <inheritdoc cref="ReplicaView.CanRaiseLevel"/>
+    public bool CanRaiseLevel => _canRaiseLevel;
 
     /// <summary>Reports that the disk has become full, or accepts writes again.</summary>
     public void OnFullChanged(bool isFull)
@@ -514,6 +518,7 @@ internal sealed class StateLoop : IDisposable
         _lastTimerTicks = now.Ticks;
         _diskSpace.OnTick(now, _disk!.CheckpointBytes);
         _kernel.OnTimer(now, timer);
+        _canRaiseLevel = _replica.CanRaiseLevel;
         _degradedReason = _replica.DegradedReason;
         _methodTrouble = _replica.Methods.Report;
         _heldWork = _replica.HeldWork.Report;

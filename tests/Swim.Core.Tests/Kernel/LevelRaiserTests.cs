@@ -8,7 +8,7 @@ namespace Swim.Core.Tests.Kernel;
 /// <summary>The automatic raise of the language level, with a countdown of 100 seconds instead of a week.</summary>
 public sealed class LevelRaiserTests
 {
-    private const int Newest = ClusterVersion.Trial, Older = ClusterVersion.Latest;
+    private const int Newest = ClusterVersion.Latest, Older = ClusterVersion.Minimum;
 
     private const string Job = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":7}}]}""";
 
@@ -66,6 +66,27 @@ public sealed class LevelRaiserTests
         cluster.RunFor(10_000);
         cluster.Heal();
         AssertRisesIn(cluster, seconds: 90);
+    }
+
+    [Fact]
+    public void Only_an_upgraded_cluster_that_nothing_holds_back_awaits_the_operator()
+    {
+        Assert.All(Start(3).Replicas.Values, static replica => Assert.False(replica.CanRaiseLevel));
+        var cluster = StartUpgraded();
+        Assert.All(cluster.Replicas.Values, static replica => Assert.True(replica.CanRaiseLevel));
+
+        Assert.IsType<LevelAccepted>(cluster.Ask(1, new RaiseLevelCommand(Newest)));
+        cluster.RunFor(3_000);
+        Assert.All(cluster.Replicas.Values, static replica => Assert.False(replica.CanRaiseLevel));
+
+        foreach (var obstacle in new[] { _holding, _older })
+        {
+            _holding.Clear();
+            obstacle.Add(3);
+            cluster = Start(3);
+            cluster.RunFor(10_000);
+            Assert.All(cluster.Replicas.Values, static replica => Assert.False(replica.CanRaiseLevel));
+        }
     }
 
     [Fact]

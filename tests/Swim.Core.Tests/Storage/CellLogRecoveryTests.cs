@@ -163,14 +163,14 @@ public sealed class CellLogRecoveryTests
     {
         var disk = Written(Small, 3);
         var bytes = disk[FirstFile];
-        bytes[8] = 3;
+        bytes[8] = 99;
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(12), Crc32C.Of(bytes.AsSpan(16, SegmentHeader.Size - 16), Crc32C.Of(bytes.AsSpan(0, 12))));
         disk[FirstFile] = bytes;
         foreach (var accepts in new[] { false, true })
         {
             var error = Assert.Throws<LogFormatException>(() => Recover(disk, out _, Small with { AcceptsDamage = accepts }));
-            Assert.Equal((FirstFile, 3U), (error.File, error.Found));
-            Assert.Contains("format version 3", error.Message, StringComparison.Ordinal);
+            Assert.Equal((FirstFile, 99U), (error.File, error.Found));
+            Assert.Contains("format version 99", error.Message, StringComparison.Ordinal);
         }
     }
 

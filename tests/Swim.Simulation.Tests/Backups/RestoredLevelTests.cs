@@ -25,7 +25,7 @@ public sealed class RestoredLevelTests
 
         var restored = cluster.Restore(cluster.BackUp()).Simulator.Nodes[0].Replica!;
 
-        Assert.Equal((ClusterVersion.Minimum, false), (restored.StoredLevel, HasCountdown(restored)));
+        Assert.Equal((ClusterVersion.Latest, false), (restored.StoredLevel, HasCountdown(restored)));
     }
 
     private static bool HasCountdown(ReplicaCore replica) =>

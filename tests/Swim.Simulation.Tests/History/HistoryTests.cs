@@ -57,9 +57,9 @@ public sealed class HistoryTests
         RestartAll(cluster.Simulator);
 
         Assert.True(cluster.RunUntil(() => cluster.Nodes.All(node => cluster.FilesOf(node.Index).Count == 0), 60));
-        // The cluster's origin and its level remain.
+        // The cluster's origin, its level and the mark of a new cluster remain.
         Assert.All(cluster.Nodes, static node =>
-            Assert.Equal((1, 2, 0), (node.Replica!.OriginCellCount, node.Replica.CellCount, node.Replica.TombstoneCount)));
+            Assert.Equal((1, 3, 0), (node.Replica!.OriginCellCount, node.Replica.CellCount, node.Replica.TombstoneCount)));
     }
 
     // Only two streams of pages run at a time. The two members that hold one bucket take them for over a minute here.

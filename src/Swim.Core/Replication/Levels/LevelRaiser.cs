@@ -49,6 +49,10 @@ internal sealed class LevelRaiser(
         }
     }
 
+    /// <summary>True if the cluster was upgraded, and only the countdown keeps it from using this release's level.</summary>
+    public bool IsAwaitingCountdown => turn.Settings.LevelRaising is not null && !IsReached && Counted is not null
+        && !HasOlderMember && !IsHeldBack;
+
     private int Level => turn.Settings.Level;
 
     private bool IsReached => store.System.Level.Value >= Level;
@@ -61,6 +65,8 @@ internal sealed class LevelRaiser(
     private bool MayWrite => readiness.IsReady && !turn.IsDiskFull;
 
     private bool HasMetAllMembers => turn.Placement.OtherHolders.All(repairedPeers.HasRepairedWith);
+
+    private bool HasOlderMember => turn.Placement.Lowest?.Meta.Level < Level;
 
     private bool IsHeldBack => turn.Placement.OtherHolders.Append(turn.Self).Any(id => turn.Placement.Find(id)?.Meta.HoldsLevel == true);
 
@@ -104,8 +110,8 @@ internal sealed class LevelRaiser(
     private void Advance(LevelRaising settings, TimeSpan elapsed)
     {
         var counted = Counted;
-        var (hasOlderMember, isHeldBack) = (turn.Placement.Lowest?.Meta.Level < Level, IsHeldBack);
-        _mustReset |= hasOlderMember;
+        var isHeldBack = IsHeldBack;
+        _mustReset |= HasOlderMember;
         if (!MayWrite) return;
         _hasSeenCountdown |= counted is not null;
         if (_mustReset || (isHeldBack && counted is null)) Reset(counted, elapsed);
