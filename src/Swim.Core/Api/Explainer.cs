@@ -118,6 +118,7 @@ internal sealed partial class Explainer(
         if (state.IsTerminal())
             return NewExplanation(task, state, WaitReason.Ended, DescribeFinished(cells, task, status!), status!.Timestamp.PhysicalMs);
         if ((ExplainHeld(cells, task, state) ?? ExplainInMethod(cells, task, state)) is { } explanation) return explanation;
+        if (IsHeldInMinority(cells, task, status)) return NewExplanation(task, state, WaitReason.Majority, DescribeMinority());
         if (state == TaskState.Running)
             return status!.IsControl ? ExplainControlTask(cells, task, status!) : ExplainRunning(cells, task, status!);
         // A claimed task is in the queue again if its executor returned the attempt without starting it.
@@ -144,6 +145,12 @@ internal sealed partial class Explainer(
 
         return ExplainReady(cells, task, state, hold, ahead);
     }
+
+    // An attempt that has started continues, and a task that waits for its dependencies is explained by them.
+    private bool IsHeldInMinority(WorkflowCells cells, TaskDefinition task, TaskStatus? status) => plannerRole.IsHeldInMinority(cells)
+        && (status is { State: TaskState.Running } ? status.IsControl : cells.Run!.IsReady(task));
+
+    private string DescribeMinority() => $"Waits for a majority. {turn.Minority!.Description}";
 
     private TaskExplanation ExplainRunning(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
@@ -209,6 +216,7 @@ internal sealed partial class Explainer(
         {
             HoldReason.MethodBlocked => NewExplanation(
                 task, state, WaitReason.Limit, $"Ready, but its workflow method is blocked. See 'swim explain {cells.RootId}'."),
+            HoldReason.Minority => Because(WaitReason.Majority, DescribeMinority()),
             HoldReason.MethodCancelling => Because(WaitReason.Cancelling, "Ready, but its workflow method is being cancelled."),
             HoldReason.OwnerMemoryFull => Because(WaitReason.Limit, $"Ready; waits for memory. {memory.FindWaitReason(cells.Bucket)}"),
             HoldReason.LargePayloads => Because(WaitReason.Limit, "Ready; waits for memory, which running tasks with large values take."),

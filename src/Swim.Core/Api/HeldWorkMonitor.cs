@@ -19,11 +19,14 @@ internal sealed class HeldWorkMonitor(TurnContext turn, CellStore store, HeldDec
     // The period grows with the number of decisions, so that scanning takes a fixed share of the time.
     private static readonly TimeSpan PeriodPerDecision = TimeSpan.FromMicroseconds(50);
 
+    private HeldWorkHealth _decisions;
     private HashSet<WorkflowId>? _stuck;
     private long _nextScanTicks = long.MinValue;
     private long _nextNoticeTicks = long.MinValue;
 
-    public HeldWorkHealth Health { get; private set; }
+    public HeldWorkHealth Health => turn.Minority is { Description: var minority }
+        ? new(_decisions.Decisions, _decisions.Report is { } report ? $"{minority} {report}" : minority) { Minority = minority }
+        : _decisions;
 
     /// <summary>Returns true if the last scan found a decision of the workflow, or of one of its children or compensations.</summary>
     public bool IsStuck(WorkflowId workflow) => _stuck?.Contains(workflow) == true;
@@ -34,7 +37,7 @@ internal sealed class HeldWorkMonitor(TurnContext turn, CellStore store, HeldDec
         var overdue = holds.Pending.Where(decision => turn.Now.Since(decision.SinceTicks) > StuckAfter).ToList();
         _nextScanTicks = turn.Now.After(ScanPeriod + (overdue.Count * PeriodPerDecision));
         _stuck = overdue.Count == 0 ? null : WorkflowsOf(overdue);
-        Health = overdue.Count == 0 ? default : Report(overdue);
+        _decisions = overdue.Count == 0 ? default : Report(overdue);
     }
 
     private HashSet<WorkflowId> WorkflowsOf(List<HeldDecision> decisions)

@@ -39,7 +39,8 @@ internal sealed class PlannerComponents : IPlannerState
 
         // The way from a ready task to its claim.
         var lowMemory = new LowMemoryGate(turn, store, writes.Memory, Claims, timers);
-        Admission = new TaskAdmission(store, writes.Memory, lowMemory, Claims.Large, proposer, Holds, Majority, Waiting);
+        Admission = new TaskAdmission(
+            turn, store, writes.Memory, lowMemory, Claims.Large, proposer, Holds, Majority, Waiting, components.MinorityWork);
         var parker = new TaskParker(store, Waiting, Majority, lowMemory, Claims.Large);
         var granter = new ClaimGranter(
             turn, writes, Waiting, Claims, Admission, parker, lowMemory, guards, new ClaimWriter(turn, store, writes, Waiting, Claims),

@@ -20,8 +20,10 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
         Writes = new RunWriter(Turn, Store);
         Replicator = new Replicator(Turn, Store, Writes, listener: this, archiveUser: this);
         Demoted = new DemotedWork(Turn, Store, Replicator.Acks);
+        Minority = new MinorityMonitor(Turn, Replicator.Repairer, Replicator.RepairedPeers, OnPlannerRoleChanged);
+        MinorityWork = new MinorityWork(Turn, Store, Replicator.Acks);
         PlannerRole = new PlannerRole(
-            Turn, Store, Replicator.Readiness, Replicator.InitialSync, Replicator.Refusals, Replicator.Takeover, Demoted);
+            Turn, Store, Replicator.Readiness, Replicator.InitialSync, Replicator.Refusals, Replicator.Takeover, Demoted, MinorityWork);
         Agreement = new JournalAgreement(Turn, Store, Writes, Replicator, PlannerRole.HasCompleteReplica, PlannerRole.LeadsBucket);
         Planner = new PlannerComponents(this, SendForMethod);
         DisplacedEnds = new DisplacedOutcomeRecorder(Turn, Store, Writes, MayWrite);
@@ -48,6 +50,10 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
     public PlannerRole PlannerRole { get; }
 
     public DemotedWork Demoted { get; }
+
+    public MinorityMonitor Minority { get; }
+
+    public MinorityWork MinorityWork { get; }
 
     /// <summary>Runs the quorum protocol by which owners agree on the journals of workflow methods.</summary>
     public JournalAgreement Agreement { get; }
@@ -92,7 +98,11 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
 
     public void OnBucketDropped(int bucket) => Commands.OnDropped(bucket);
 
-    public void OnRepairCompleted(NodeId peer, ulong ring) => Agreement.OnRepairCompleted(peer, ring);
+    public void OnRepairCompleted(NodeId peer, ulong ring)
+    {
+        Agreement.OnRepairCompleted(peer, ring);
+        Minority.OnRepairCompleted(peer);
+    }
 
     public void OnPlannerRoleChanged()
     {

@@ -146,6 +146,7 @@ internal sealed class ReplicaCore : ReplicaView
     {
         Components.Planner.Waiting.Offers.OnRoundTrip(node, took);
         Replicator.Readiness.FirstContact.OnProbeAnswered();
+        Components.Minority.OnProbeAnswered(node);
     }
 
     /// <summary>

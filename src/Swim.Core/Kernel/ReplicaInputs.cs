@@ -60,6 +60,8 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         FlapNotices.ReportChanges(previous, _turn.Placement, outbox);
         components.Agreement.OnPlacement();
         components.Planner.OnPlacementChanged();
+        components.MinorityWork.OnPlacement();
+        components.Minority.OnPlacement();
         _replicator.OnPlacement(previous);
         components.OnPlannerRoleChanged();
         End();
@@ -82,7 +84,7 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
     {
         if (!AcceptsMessagesFrom(from)) return;
         Begin(now, outbox);
-        Route(from, message);
+        if (!components.Minority.OnMessage(from, message)) Route(from, message);
         AfterInput();
     }
 
@@ -219,6 +221,7 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
     private void OnTick()
     {
         _replicator.OnTickBeforePlanning();
+        components.Minority.OnTick();
         if (_replicator.Readiness.IsReady) components.DuePlans.Add(components.Planner.OnTick(components.PlannerRole.Plans));
         components.Planner.Waiting.OnTick();
         components.Planner.Holds.OnTick();

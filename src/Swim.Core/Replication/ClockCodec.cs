@@ -26,7 +26,11 @@ internal static class ClockCodec
             .Then(
                 static response => response.StepMs != 0,
                 static (ref to, response) => to.Write(response.StepMs),
-                static (ref from, response) => response with { StepMs = ReadMs(ref from) }));
+                static (ref from, response) => response with { StepMs = ReadMs(ref from) })
+            .Then(
+                static response => response.AwaitsSurvivors,
+                static (ref to, response) => to.Write(response.AwaitsSurvivors),
+                static (ref from, response) => response with { AwaitsSurvivors = from.ReadBoolean() }));
 
         // A full disk is encoded as a clock that is off by one millisecond.
         table.Add(MessageType.ClockOff, new WireForm<ClockOff>(

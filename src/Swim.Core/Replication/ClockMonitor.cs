@@ -113,7 +113,11 @@ internal sealed partial class ClockMonitor(TurnContext turn)
 
     public void OnTimeRequest(NodeId from, ClockAsk request)
     {
-        turn.Send(from, new ClockTell(request.AskedTicks, turn.Now.WallMs, IsEvaluated && OffByMs == 0) { StepMs = PendingStepMs });
+        turn.Send(from, new ClockTell(request.AskedTicks, turn.Now.WallMs, IsEvaluated && OffByMs == 0)
+        {
+            StepMs = PendingStepMs,
+            AwaitsSurvivors = turn.AwaitsSurvivors,
+        });
     }
 
     /// <summary>
@@ -260,6 +264,9 @@ internal sealed record ClockTell(long AskedTicks, long WallMs, bool IsRight) : P
     /// The step of the sender's wall clock that the sender hasn't followed yet. It is negative for a step back, and 0 if there is none.
     /// </summary>
     internal long StepMs { get; init; }
+
+    /// <summary>The sender's <see cref="TurnContext.AwaitsSurvivors"/>.</summary>
+    internal bool AwaitsSurvivors { get; init; }
 }
 
 /// <summary>

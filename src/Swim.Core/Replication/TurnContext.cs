@@ -42,10 +42,16 @@ internal sealed class TurnContext(ReplicaSettings settings, Prng prng)
     public bool IsTimerTurn { get; set; }
 
     /// <summary>
-    /// True if the cluster has three or more members, this node reaches no majority of them, and it may not decide alone. The others may
-    /// then be running, so this node must do nothing that overrides them.
+    /// True from when this node finds that it reaches no majority of three or more members, until it has repaired with a majority or may
+    /// decide alone. The others may be running, so this node must do nothing that overrides them. See <see cref="MinorityMonitor"/>.
     /// </summary>
-    public bool IsInMinority => settings.DecideAloneAfter != TimeSpan.Zero && Placement?.LacksMajority == true;
+    public bool IsInMinority => Minority is not null;
+
+    /// <summary>This node's side while <see cref="IsInMinority"/> is true, and otherwise null.</summary>
+    public MinoritySide? Minority { get; set; }
+
+    /// <summary>True after a graceful restart, until this node knows that no member that outlasted it is acting alone.</summary>
+    public bool AwaitsSurvivors { get; set; }
 
     public void Begin(Now now, Outbox outbox) => (Now, Outbox) = (now, outbox);
 

@@ -3,7 +3,7 @@ using Swim.Core.Primitives;
 
 namespace Swim.Node.Observability;
 
-/// <summary>The log events about broken gRPC links between members.</summary>
+/// <summary>The log events about broken gRPC links, and about being cut off from other members.</summary>
 internal sealed partial class LinkLog(ILogger logger)
 {
     /// <summary>
@@ -28,4 +28,15 @@ internal sealed partial class LinkLog(ILogger logger)
     /// <summary>This node is no longer cut off.</summary>
     [LoggerMessage(1223, LogLevel.Information, "This node is no longer cut off, and takes part in the cluster's work again")]
     public partial void Restored();
+
+    /// <summary>
+    /// This node <see href="docs/reference/guarantees.md#a-node-without-a-majority">holds work back</see>, because it reaches too few
+    /// members.
+    /// </summary>
+    [LoggerMessage(1224, LogLevel.Warning, "{Description}")]
+    public partial void HoldsWork(string description);
+
+    /// <summary>This node has repaired with a majority, or has waited as long as <c>DecideAloneAfter</c> allows.</summary>
+    [LoggerMessage(1225, LogLevel.Information, "This node no longer waits for a majority, and continues the work that it held back")]
+    public partial void ReleasesWork();
 }

@@ -25,6 +25,9 @@ internal sealed class Visit(Visitor visitor, PageAddress address, PageClock cloc
     /// <summary>True from a restore until the cluster is resumed.</summary>
     public bool IsClusterPaused { get; private init; }
 
+    /// <summary>Says what this node holds back because it reaches too few members. It is empty if the node has a majority.</summary>
+    public string MinorityWarning { get; private init; } = "";
+
     /// <summary>The broken links between members, beginning with those on which this node makes the calls.</summary>
     public IReadOnlyList<LinkProblem> BrokenLinks { get; private init; } = [];
 
@@ -60,6 +63,7 @@ internal sealed class Visit(Visitor visitor, PageAddress address, PageClock cloc
         {
             Aborted = request.HttpContext.RequestAborted,
             IsClusterPaused = response.Value?.Paused == true,
+            MinorityWarning = response.Value?.MinorityWarning ?? "",
             BrokenLinks =
                 [.. links.OrderBy(link => link.FromNodeId != self).ThenBy(static link => link.Description, StringComparer.Ordinal)],
         };

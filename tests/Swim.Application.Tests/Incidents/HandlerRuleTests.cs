@@ -63,7 +63,7 @@ public sealed class HandlerRuleTests
         await app.Cluster.PartitionAsync(0);
         await app.RunAsync(120);
 
-        Assert.Equal(["agreed", "plain", "plain"], app.Mail.Sent.Order());
+        Assert.Equal(["agreed", "plain"], app.Mail.Sent.Order());
     }
 
     [Fact]

@@ -47,7 +47,7 @@ public sealed class TestClusterTests
     }
 
     [Fact]
-    public async Task Both_sides_of_a_partition_run_a_task_unless_it_needs_a_majority()
+    public async Task Only_the_larger_side_of_a_partition_runs_a_stored_task()
     {
         await using var cluster = Clusters.Mailing(out var journal, options: new() { Nodes = 3 });
         var flow = Flow.Identity<int>().Delay(TimeSpan.FromHours(1)).Then(Flow.Step((Mailer m, int order) => m.Send(order)));
@@ -58,7 +58,7 @@ public sealed class TestClusterTests
         await cluster.AdvanceAsync(TimeSpan.FromHours(2));
         await cluster.HealAsync();
 
-        Assert.Equal(["send 1 en", "send 1 en", "send 2 en"], journal.Lines.Order());
+        Assert.Equal(["send 1 en", "send 2 en"], journal.Lines.Order());
         Assert.Equal(2, (await careful.ResultAsync()).Order);
     }
 

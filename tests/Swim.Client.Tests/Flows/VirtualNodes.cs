@@ -23,12 +23,16 @@ internal sealed class VirtualNodes
     private long _number;
     private int _alone;
 
-    public VirtualNodes(int seed, VirtualWorker worker)
+    public VirtualNodes(int seed, VirtualWorker worker, bool decidesAlone = false)
     {
         (_random, _worker) = (new Random(seed), worker);
         for (var node = 1; node <= Count; node++)
         {
-            var settings = new ReplicaSettings(IdOf(node), 7) { Ring = new() { Quiet = TimeSpan.Zero } };
+            var settings = new ReplicaSettings(IdOf(node), 7)
+            {
+                Ring = new() { Quiet = TimeSpan.Zero },
+                DecideAloneAfter = decidesAlone ? TimeSpan.Zero : null,
+            };
             _alive[node] = new StateKernel(IdOf(node), new ReplicaCore(settings, new Prng((ulong)_random.Next())), new SchedulerCore(16));
             After(node, 0, kernel => kernel.Start(Now));
         }

@@ -16,7 +16,7 @@ internal sealed class VirtualRun
 {
     private int _submitted;
 
-    public VirtualRun(int seed = 1) => Nodes = new VirtualNodes(seed, Worker);
+    public VirtualRun(int seed = 1, bool decidesAlone = false) => Nodes = new VirtualNodes(seed, Worker, decidesAlone);
 
     public VirtualWorker Worker { get; } = new();
 

@@ -27,7 +27,7 @@ public sealed class MajorityTests
     // The application's client calls node 0, so cutting that node off also gives the attempts an outdated view of their jobs.
     [Theory, InlineData(true, 0), InlineData(true, 2), InlineData(false, 0), InlineData(false, 2)]
     [Trait("Speed", "Long")]
-    public async Task In_a_partition_only_the_larger_side_runs_jobs_and_takes_locks_if_they_need_a_majority(bool needsMajority, int cutOff)
+    public async Task In_a_partition_only_the_larger_side_runs_jobs_and_takes_locks(bool needsMajority, int cutOff)
     {
         using var old = MemoryStorage.Create();
         var start = DateTimeOffset.UtcNow;
@@ -48,7 +48,7 @@ public sealed class MajorityTests
         host.Jobs.Schedule(() => WorkAlone("locked 1"), due);
         host.Jobs.Schedule(() => WorkAlone("locked 2"), due);
         host.Recurring.AddOrUpdate("report", () => Work("occurrence"), Cron.Daily(due.Hour, due.Minute));
-        // A recurring job from before the option was set fires on both sides, but both create the same job.
+        // This recurring job is from before the option was set.
         host.Get<HangfireJobsOptions>().NeedsMajority = false;
         host.Recurring.AddOrUpdate("older", () => Work("older occurrence"), Cron.Daily(due.Hour, due.Minute));
         host.Get<HangfireJobsOptions>().NeedsMajority = needsMajority;
@@ -63,14 +63,12 @@ public sealed class MajorityTests
         // Each side has its own copy of a lock. If the larger side has made the only runs, the smaller side never held the lock.
         Assert.Equal([V1.WorkflowState.Succeeded, V1.WorkflowState.Succeeded], locked.Select(static job => job.State));
         string[] names = ["continuation", "delayed", "imported", "locked 1", "locked 2", "occurrence", "older occurrence", "rescheduled"];
-        Assert.Equal(names, Runs.Distinct().Order(StringComparer.Ordinal));
-        if (needsMajority) Assert.Equal(names.Length, Runs.Count);
-        else Assert.All(["delayed", "locked 1", "locked 2"], name => Assert.Equal(2, Runs.Count(run => run == name)));
+        Assert.Equal(names, Runs.Order(StringComparer.Ordinal));
     }
 
     [Fact]
     [Trait("Speed", "Long")]
-    public async Task Jobs_run_and_can_be_changed_after_two_of_three_nodes_have_crashed()
+    public async Task Jobs_wait_and_can_be_changed_after_two_of_three_nodes_have_crashed()
     {
         var start = DateTimeOffset.UtcNow;
         var due = start.AddMinutes(3);
@@ -105,6 +103,9 @@ public sealed class MajorityTests
         Assert.Equal("no", connection.GetAllEntriesFromHash("recurring-job:report")["Running"]);
         Assert.InRange(cluster.Time.GetUtcNow() - crashedAt, TimeSpan.Zero, TimeSpan.FromSeconds(5));
         await cluster.AdvanceExactlyAsync(TimeSpan.FromMinutes(3));
+        Assert.Empty(Runs);
+        await cluster.HealAsync();
+        await cluster.AdvanceExactlyAsync(TimeSpan.FromMinutes(1));
 
         Assert.Equal(["continuation", "delayed", "locked", "occurrence", "requeued"], Runs.Order(StringComparer.Ordinal));
     }

@@ -37,7 +37,7 @@ internal sealed partial record Excuse
         "The side with most of the owners can fail or time out a workflow that the remaining owner completes.");
 
     public static Excuse OtherSideContinues { get; } = new(nameof(OtherSideContinues), "docs/reference/guarantees.md",
-        "A node that hasn't yet received a cancellation or deletion continues the workflow, and may report it as running.");
+        "A node that hasn't received a cancellation or deletion doesn't stop its attempts, and may report the workflow as running.");
 
     public static Excuse TwoSetsOfVoters { get; } = new(nameof(TwoSetsOfVoters), "docs/reference/guarantees.md",
         "With a few exceptions, two attempts of a task don't overlap as long as clocks differ by less than 500 ms.");

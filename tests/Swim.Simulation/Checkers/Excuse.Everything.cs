@@ -57,7 +57,7 @@ internal sealed partial record Excuse
         "Overdue work then starts immediately.");
 
     public static Excuse EachSideGetsLimit { get; } = new(nameof(EachSideGetsLimit), "docs/reference/guarantees.md",
-        "During a network partition, each side gets the full limit.");
+        "If a node is cut off or wrongly considered dead, the attempts that it has started keep running but aren't counted.");
 
     public static Excuse RateCountLost { get; } = new(nameof(RateCountLost), "docs/reference/guarantees.md",
         "If a rate limit's period is shorter than a minute, and both the node that keeps the count and the node that schedules a "

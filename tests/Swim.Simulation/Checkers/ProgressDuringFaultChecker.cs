@@ -7,9 +7,10 @@ using Swim.Simulation.Workloads;
 namespace Swim.Simulation.Checkers;
 
 /// <summary>
-/// Work doesn't wait for a partition to heal. An owner finishes what it has stored if it reaches a majority of the owners. If it doesn't,
-/// it still finishes a job that can't fail, once it has noticed the partition. Use this checker where a partition is the only fault, and no
-/// workflow takes longer than 40 seconds.
+/// Work doesn't wait for a partition to heal. An owner on the larger side finishes what it has stored if it reaches a majority of the
+/// owners. If it doesn't, it still finishes a job that can't fail, once it has noticed the partition. On the smaller side, that applies
+/// only to the new jobs that it has accepted. Use this checker where a partition is the only fault, and no workflow takes longer than 40
+/// seconds.
 /// </summary>
 internal sealed class ProgressDuringFaultChecker(Workload work) : IChecker, IWatcher
 {
@@ -52,7 +53,10 @@ internal sealed class ProgressDuringFaultChecker(Workload work) : IChecker, IWat
 
         // An owner that couldn't confirm a key has acknowledged nothing, and leaves the job to the owners that can.
         var worksAlone = hasDetected && submission.Expected.Effects > 0 && !Owners.Cells(node, submission.Id)!.IsKeyUndecided;
-        return cluster.Nodes.Any(IsApart) && (hasMajority || worksAlone)
+        var isInMinority = cluster.Nodes.Count >= 3 && 2 * cluster.Nodes.Count(IsApart) >= cluster.Nodes.Count;
+        var isOwn = evidence.Writes.SubmissionsOf(submission.Id)
+            .All(write => write.Node == node.Index && !write.Disks.Any(disk => IsApart(cluster.Nodes[disk])));
+        return cluster.Nodes.Any(IsApart) && (isInMinority ? worksAlone && isOwn : hasMajority || worksAlone)
             && evidence.Writes.SubmissionsOf(submission.Id)
                 .Any(write => write.FirstStoredAt.TryGetValue(node.Index, out var stored) && stored <= since);
 

@@ -39,6 +39,7 @@ internal static class Promises
         new OutcomeMovesUpOnlyChecker(work),
         new FinalAnswersStayChecker(work),
         new MajoritySuccessStandsChecker(work.Cluster),
+        new MinorityHoldsBackChecker(work.Cluster),
         new InputsAreWinnersOrFlaggedChecker(work),
         new DepsSatisfiedChecker(work),
         new NoDotReuseChecker(work.Cluster),

@@ -38,8 +38,17 @@ internal static class FlipsScenario
         {
             Faults = nodes < 2 ? new FaultPlan() : new FaultPlan().Split(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(20), order[..(nodes / 2)], order[(nodes / 2)..]),
             Work = new WorkloadPlan(30, TimeSpan.FromSeconds(7), TimeSpan.FromSeconds(11), 8) { DelayMsMax = 5_000, TellsWhoRan = true },
+            Clients = static work => DecideAlone(work.Cluster),
             HealAt = TimeSpan.FromSeconds(31),
-            Checkers = static work => work is null ? [] : Promises.OfFlips(work),
+            Checkers = static work =>
+                [.. Promises.OfFlips(work!).Where(static one => one is not (MinorityHoldsBackChecker or MajoritySuccessStandsChecker))],
         };
+    }
+
+    // By default, a side without a majority would leave the tasks to the other.
+    private static void DecideAlone(Simulator cluster)
+    {
+        var usual = cluster.World.Settings;
+        cluster.World.Settings = drawn => usual(drawn) with { DecideAloneAfter = TimeSpan.FromTicks(1) };
     }
 }

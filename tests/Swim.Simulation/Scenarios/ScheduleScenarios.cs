@@ -62,5 +62,6 @@ internal static class ScheduleScenarios
     [
         .. Promises.OfSchedules(ledger),
         new FullViewChecker(), new OwnersConvergeChecker(), new NoDotReuseChecker(work.Cluster), new SeenOnlyAfterDurableChecker(),
+        new MinorityHoldsBackChecker(work.Cluster),
     ];
 }

@@ -37,8 +37,10 @@ internal sealed class Troubles(Prng prng, int nodes)
         var size = 1 + prng.Next(Math.Max(1, nodes / 2));
         if (nodes > 1) Faults.Split(Time(from), Time(to - from), order[..size], order[size..]);
 
-        // A side finds the nodes that it has lost one by one.
-        return Note(from, to, All, Splits).Note(from, Math.Min(to, from + (nodes * 2_000)), Stalls).Note(to, to, Stalls);
+        // A side finds the nodes that it has lost one by one. Among three or more nodes, only a majority fires after that.
+        var noticed = Math.Min(to, from + (nodes * 2_000));
+        return Note(from, to, All).Note(from, nodes < 3 ? to : noticed, Splits)
+            .Note(from, nodes > 2 && 2 * size == nodes ? to : noticed, Stalls).Note(to, to, Stalls, Splits);
     }
 
     /// <summary>One node is down. Where most remain, all goes on in time meanwhile.</summary>

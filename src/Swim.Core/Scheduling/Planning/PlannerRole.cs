@@ -12,7 +12,7 @@ namespace Swim.Core.Scheduling;
 /// </summary>
 internal sealed class PlannerRole(
     TurnContext turn, CellStore store, Readiness readiness, InitialSync initialSync, RefusalTracker refusals, PlannerTakeover takeover,
-    DemotedWork demoted)
+    DemotedWork demoted, MinorityWork minority)
 {
     /// <summary>Returns true if this node is the workflow's planner, and nothing prevents it from planning now.</summary>
     public bool Plans(WorkflowId workflow)
@@ -24,10 +24,16 @@ internal sealed class PlannerRole(
         if (turn.Placement.IsDemoted && demoted.IsLeftToOthers(store.Find(workflow))) return false;
         var cells = store.Find(workflow);
         if (store.System.Pause.IsPaused && !IsStoppingOrFinished(cells)) return false;
+        if (IsHeldInMinority(cells)) return false;
 
         // A workflow can arrive before the cell of its level, while a member that can't run it still seems to be up.
         return cells is null || store.System.Level.IsActive(cells.Level);
     }
+
+    /// <summary>
+    /// Returns true if the workflow isn't planned until a majority returns. One that has finished still is, which releases its limits.
+    /// </summary>
+    public bool IsHeldInMinority(WorkflowCells? cells) => minority.Holds(cells) && !IsFinished(cells);
 
     /// <summary>
     /// Returns true if this node is the bucket's planner and has the previous planner's writes, even if the cluster is paused.
@@ -43,6 +49,9 @@ internal sealed class PlannerRole(
 
     /// <summary>Returns true if this node has finished copying the bucket from the other owners.</summary>
     public bool HasCompleteReplica(int bucket) => readiness.IsReady && !initialSync.IsInProgress(bucket);
+
+    private static bool IsFinished(WorkflowCells? cells) =>
+        cells?.Root is { Submission: not null, Id.Content: not ScheduleCommand.IdContent, IsOpen: false };
 
     // A paused cluster still carries out cancellations, and reevaluates finished workflows so that they can be archived. It starts no tasks
     // for either.

@@ -19,6 +19,9 @@ internal enum HoldReason
     ClusterPaused,
     PoolPaused,
 
+    /// <summary>This node is in a minority, and the task has a limit, or other members may have its workflow.</summary>
+    Minority,
+
     /// <summary>The task's workflow method must first respond to its cancellation.</summary>
     MethodCancelling,
 

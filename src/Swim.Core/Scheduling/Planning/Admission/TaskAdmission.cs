@@ -14,8 +14,8 @@ namespace Swim.Core.Scheduling;
 /// whatever the task lacks, such as a term, a quorum check or a permit.
 /// </remarks>
 internal sealed class TaskAdmission(
-    CellStore store, OwnerMemoryMonitor memory, LowMemoryGate lowMemory, LargePayloadLimiter largePayloads, Proposer proposer,
-    HeldDecisions holds, MajorityClaimCoordinator majority, ReadyTaskPipeline waiting)
+    TurnContext turn, CellStore store, OwnerMemoryMonitor memory, LowMemoryGate lowMemory, LargePayloadLimiter largePayloads,
+    Proposer proposer, HeldDecisions holds, MajorityClaimCoordinator majority, ReadyTaskPipeline waiting, MinorityWork minority)
 {
     /// <summary>
     /// Runs all checks for an attempt that needs an executor. They run when the task enters the ready queue, and again when it leaves the
@@ -86,8 +86,13 @@ internal sealed class TaskAdmission(
         if (WaitsForMemory(cells, task)) return HoldReason.OwnerMemoryFull;
         if (cells.IsHaltedByFork || (cells.IsStep && !task.IsReplayed && IsBlockedByMemory(cells.Parent!))) return HoldReason.MethodBlocked;
         if (FindStoredReason(cells, task) is not HoldReason.None and var reason) return reason;
+        if (turn.IsInMinority && (minority.Holds(cells) || HasSharedLimit(cells, task))) return HoldReason.Minority;
         return FindCancellingMethod(cells) is null ? HoldReason.None : HoldReason.MethodCancelling;
     }
+
+    // The other side of a partition keeps its own count of these limits. A workflow's `max_concurrency` isn't among them.
+    private bool HasSharedLimit(WorkflowCells cells, TaskDefinition task) =>
+        !task.IsControl && waiting.OptionsOf(cells, task, store.System.Pause.Pools.ThrottlesOf(cells, task)).Limits.Count > 0;
 
     // A task that was already let through despite full memory (`Overdraft`) and is collecting votes continues, so that it doesn't have to
     // ask for the votes twice.

@@ -50,6 +50,12 @@ internal sealed class TaskParker(
             case HoldReason.ClusterPaused or HoldReason.QuorumCheck:
                 Withdraw(next.Ref);
                 break;
+
+            // The end of the minority plans the workflows again, except for waiting jobs that are untouched.
+            case HoldReason.Minority:
+                Withdraw(next.Ref);
+                cells.Run!.Touch(task.Index);
+                break;
             case HoldReason.MethodCancelling:
                 Withdraw(next.Ref);
                 TaskAdmission.FindCancellingMethod(cells)!.Method!.BlockedWorkflows.Add(cells.Id);

@@ -1,0 +1,49 @@
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.State;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Scheduling;
+
+/// <summary>
+/// Decides which workflows a node in a minority holds back. The other members may have cancelled or finished anything that they have, so
+/// it continues only what it knows to be on its own side. In case of doubt, a workflow waits.
+/// </summary>
+internal sealed class MinorityWork(TurnContext turn, CellStore store, ReplicationAcks acks)
+{
+    // Every fault is noticed within this time. An older workflow was replicated, even if its acknowledgments have been discarded since.
+    private const long DetectionMs = 120_000;
+
+    // Acknowledgments are kept only in memory, so they say nothing about the writes up to this time.
+    private HlcTimestamp? _started;
+
+    /// <summary>Must be called before this node's first write.</summary>
+    public void OnPlacement() => _started ??= store.Clock.Last;
+
+    /// <summary>Returns true if this node is in a minority, and members on the other side may have the workflow or schedule.</summary>
+    public bool Holds(WorkflowCells? cells)
+    {
+        if (turn.Minority is not { } side || (cells?.Root ?? cells) is not { } root) return false;
+
+        // A workflow method needs a quorum of its owners, and so does its cancellation.
+        if (cells!.MethodRoot is not null) return false;
+
+        // Applications save their schedules on both sides, and each side would submit the same occurrence.
+        if (ScheduleVersions.IsSchedule(root.Id) || (root.Submission is { Key: var key } && Timetables.IsRunKey(key))) return true;
+        var others = turn.Placement.Map.HomeOwners(root.Bucket).ToArray()
+            .Where(owner => owner != turn.Self && !side.JoinedMsByPeer.ContainsKey(owner)).ToList();
+        return others.Count > 0 && !IsNew(root, side, others);
+    }
+
+    private bool IsNew(WorkflowCells root, MinoritySide side, List<NodeId> otherOwners)
+    {
+        if (root.Find(CellKind.Definition, default) is not { } definition) return false;
+        var createdMs = definition.Timestamp.PhysicalMs;
+        if (definition.Node != turn.Self)
+            return side.JoinedMsByPeer.TryGetValue(definition.Node, out var joinedMs) && createdMs >= joinedMs;
+        if (definition.Dot.Writer != store.Writer || definition.Timestamp <= _started || createdMs < side.SinceMs - DetectionMs)
+            return false;
+        var write = new WriteRange(definition.Dot.Seq, definition.Dot.Seq);
+        return !otherOwners.Exists(owner => acks.IsOnDisk(owner, root.Bucket, write));
+    }
+}
