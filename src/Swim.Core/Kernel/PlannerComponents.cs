@@ -41,7 +41,7 @@ internal sealed class PlannerComponents : IPlannerState
         var lowMemory = new LowMemoryGate(turn, store, writes.Memory, Claims, timers);
         Admission = new TaskAdmission(
             turn, store, writes.Memory, lowMemory, Claims.Large, proposer, Holds, Majority, Waiting, components.MinorityWork);
-        var parker = new TaskParker(store, Waiting, Majority, lowMemory, Claims.Large);
+        var parker = new TaskParker(turn, store, Waiting, Majority, lowMemory, Claims.Large);
         var granter = new ClaimGranter(
             turn, writes, Waiting, Claims, Admission, parker, lowMemory, guards, new ClaimWriter(turn, store, writes, Waiting, Claims),
             outcomes, decisions);

@@ -53,13 +53,13 @@ internal sealed partial class DeploymentLog(ILogger logger)
     public partial void DiscoveryWorks();
 
     /// <summary>
-    /// After a restart, the node reached no other member and is continuing alone. <b>Jobs that other members finished can run again.</b> If
+    /// After a restart, the node reached no other member. <b>With two members, jobs that the other one finished can run again.</b> If
     /// other members are up, check the seeds, the discovery database and the network. To make the node wait instead, set
     /// <see href="docs/operations/cluster.md#add-or-restart-an-instance"><c>WaitForPeer</c></see>.
     /// </summary>
     [LoggerMessage(1089, LogLevel.Warning,
-        "The node reached no other member after its restart, and continues alone. Jobs that others finished in its absence may run again. "
-        + "To wait for another member instead, set WaitForPeer (--wait-for-peer)")]
+        "The node reached no other member after its restart, and continues alone. With two members, jobs that the other one finished "
+        + "may run again. To wait for another member instead, set WaitForPeer (--wait-for-peer)")]
     public partial void NoPeerFound();
 
     /// <summary>

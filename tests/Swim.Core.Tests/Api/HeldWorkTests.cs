@@ -28,7 +28,7 @@ public sealed class HeldWorkTests
         _cluster.Cut(1);
         var id = Submit(document).Id;
         _cluster.RunFor(3_000);
-        Assert.Equal((Concerns.None, default), (ListedConcerns(), Health));
+        Assert.Equal((Concerns.None, 0), (ListedConcerns(), Health.Decisions));
         _cluster.RunFor(OverdueMs);
 
         var task = Assert.Single(Explain(id));

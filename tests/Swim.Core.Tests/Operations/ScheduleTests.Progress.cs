@@ -1,6 +1,7 @@
 using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Tests.Kernel;
 using Swim.Core.Workflows;
 using Xunit;
 
@@ -57,8 +58,9 @@ public sealed partial class ScheduleTests
     }
 
     [Fact]
-    public void A_node_that_is_back_alone_catches_up_without_waiting_for_the_others()
+    public void A_node_that_decides_alone_catches_up_without_waiting_for_the_others()
     {
+        DecideAlone();
         Save(EveryTen);
         OutageUntil(51);
         _cluster.Kill(2);
@@ -82,6 +84,7 @@ public sealed partial class ScheduleTests
     [InlineData(2)]
     public void After_a_merge_the_run_that_kept_the_key_is_the_last_run(int replacing)
     {
+        DecideAlone();
         Save(EveryTen, takesMs: 50_000);
         _cluster.Cut(1);
         _cluster.Ask(replacing, Saving(EveryTen, 51_000) with { Action = ScheduleAction.Replace });
@@ -94,6 +97,7 @@ public sealed partial class ScheduleTests
     [Fact]
     public void A_merge_does_not_begin_a_backfill_again()
     {
+        DecideAlone();
         Save(EveryTen with { Overlap = OverlapPolicy.Allow });
         _cluster.Cut(3);
         Backfill(-30, -10);
@@ -106,6 +110,7 @@ public sealed partial class ScheduleTests
     [Fact]
     public void A_merge_does_not_go_back_to_ticks_that_were_handled()
     {
+        DecideAlone();
         Save(EveryTen with { Overlap = OverlapPolicy.Allow });
         _cluster.Cut(3);
         _cluster.Ask(3, Command(ScheduleAction.Pause));
@@ -121,6 +126,7 @@ public sealed partial class ScheduleTests
     [Fact]
     public void A_schedule_inherits_nothing_from_a_deleted_one_of_its_name()
     {
+        DecideAlone();
         Save(EveryTen, takesMs: 100_000);
         _cluster.Cut(3);
         Until(22);
@@ -133,6 +139,10 @@ public sealed partial class ScheduleTests
         Until(45);
         Assert.Equal("10 10 40", Runs);
     }
+
+    // By default, a node without a majority runs no schedule.
+    private void DecideAlone() =>
+        _cluster = new KernelCluster(4, absent: 1, replicas: 4, forgetting: Quick, adjust: KernelCluster.DecidingAlone) { Tool = Note };
 
     private int SubmissionsAfterHeal()
     {

@@ -73,7 +73,7 @@ public sealed partial class ScheduleTests
         _cluster.Kill(node);
         _door = (node % 3) + 1;
         Until(55);
-        Assert.Equal([10, 10, 20, 20, 30, 40, 50], Ticks);
+        Assert.Equal([10, 20, 30, 40, 50], Ticks);
         Assert.Equal(5, List(new RunSearch([])).Count);
     }
 
@@ -121,6 +121,7 @@ public sealed partial class ScheduleTests
     [Fact]
     public void It_survives_in_a_bucket_that_has_collected_and_moves_to_a_new_owner()
     {
+        DecideAlone();
         Save(new("@every 100s", Overlap: OverlapPolicy.Allow));
         var neighbour = new WorkflowId(Command(default).Id.Place ^ 1, 1);
         _cluster.Ask(1, new SubmitCommand(neighbour, "default", "", Loose.Canonical("{tasks:[{id:a, echo(1)}]}"), default, AckLevel.K));

@@ -81,7 +81,7 @@ public sealed class DemotionTests
     }
 
     [Fact]
-    public void It_runs_a_job_that_it_accepted_alone_before_a_restart()
+    public void If_it_decides_alone_it_runs_a_job_that_only_it_accepted_before_a_restart()
     {
         SubmitDelayed("3m");
         _cluster.RunFor(70_000);
@@ -92,6 +92,7 @@ public sealed class DemotionTests
         _cluster.RunFor(1_000);
 
         _cluster.Kill(1);
+        _cluster.Adjust = KernelCluster.DecidingAlone;
         _cluster.Reboot(1);
         _cluster.Replicas[new NodeId(1)].OnRoundTrip(new NodeId(2), TimeSpan.FromMilliseconds(1));
         _cluster.RunFor(150_000);

@@ -22,7 +22,7 @@ public sealed class TakeoverTests
     [Trait("Speed", "Long")]
     public void It_plans_after_a_second_if_the_other_owner_is_silent()
     {
-        var (cluster, jobs) = Submit();
+        var (cluster, jobs) = Submit(decidesAlone: true);
         cluster.Silence(3);
         cluster.Kill(1);
         cluster.RunFor(1_500);
@@ -42,9 +42,9 @@ public sealed class TakeoverTests
     }
 
     // Node 1 plans all of them, and node 2 is the next owner.
-    private static (KernelCluster Cluster, List<SubmitCommand> Jobs) Submit()
+    private static (KernelCluster Cluster, List<SubmitCommand> Jobs) Submit(bool decidesAlone = false)
     {
-        var cluster = new KernelCluster(3);
+        var cluster = new KernelCluster(3, adjust: decidesAlone ? KernelCluster.DecidingAlone : null);
         cluster.RunFor(2_000);
         var placement = cluster.Replicas.Values.First().Placement!;
         var jobs = Enumerable.Range(0, 1_000).Select(static key => KernelCluster.Submission(Mail, $"mail-{key}", AckLevel.All))

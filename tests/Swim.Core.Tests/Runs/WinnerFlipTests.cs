@@ -143,7 +143,7 @@ public sealed class WinnerFlipTests
     [Fact]
     public void Two_runs_of_one_side_that_gave_the_same_change_nothing_for_their_consumers()
     {
-        var cluster = new KernelCluster(4);
+        var cluster = new KernelCluster(4, adjust: KernelCluster.DecidingAlone);
         var id = Assert.IsType<Submitted>(cluster.Ask(1, KernelCluster.Submission(
             """{"on_winner_change":"fail","tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":3000,"value":1}},{"id":"b","tool":"builtin:echo","arguments":{"value":"$OUTPUT[a]"}}]}"""))).Id;
         cluster.RunFor(100);

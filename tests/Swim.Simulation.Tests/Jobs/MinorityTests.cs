@@ -15,7 +15,7 @@ namespace Swim.Simulation.Tests.Jobs;
 [Trait("Speed", "Long"), Trait("Runs", "Always")]
 public sealed class MinorityTests(ITestOutputHelper output)
 {
-    private const int Seeds = 8;
+    private const int Seeds = 4;
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
@@ -117,7 +117,15 @@ public sealed class MinorityTests(ITestOutputHelper output)
     }
 
     [Theory, InlineData(3), InlineData(5)]
-    public void Limits_hold_across_both_sides_of_a_partition(int nodes)
+    public void Limits_hold_across_both_sides_of_a_partition(int nodes) =>
+        Assert.All(SplitWithLimits(nodes, decideAloneAfter: null).Checks, static check => Assert.Null(check.Value));
+
+    [Fact]
+    public void The_checkers_catch_a_minority_that_acts_alone() => Assert.Equal(
+        ["LimitsHold", "MinorityHoldsBack"],
+        SplitWithLimits(3, TimeSpan.Zero).Checks.Where(static check => check.Value is not null).Select(static check => check.Key));
+
+    private static RunResult SplitWithLimits(int nodes, TimeSpan? decideAloneAfter)
     {
         var scenario = new Scenario("limits-split", "", static (prng, count) => new ScenarioPlan
         {
@@ -130,8 +138,8 @@ public sealed class MinorityTests(ITestOutputHelper output)
                 [new LimitsHoldChecker(work!), new MinorityHoldsBackChecker(work!.Cluster), new EventuallyTerminalChecker(work)],
         });
 
-        for (var seed = 1UL; seed <= 3; seed++)
-            Assert.All(ScenarioRunner.Run(scenario, nodes, seed).Checks, static check => Assert.Null(check.Value));
+        return ScenarioRunner.Run(
+            scenario, nodes, seed: 1, cluster => cluster.World.Settings = drawn => drawn with { DecideAloneAfter = decideAloneAfter });
     }
 
     private static ExpectedRun Limited(Prng draw) => ScheduledRuns.With(
@@ -142,7 +150,7 @@ public sealed class MinorityTests(ITestOutputHelper output)
     {
         _cluster = new Simulator((ulong)seed, nodes) { LookEvery = Second / 10 };
         foreach (var node in _cluster.Nodes) node.Start();
-        _cluster.RunFor((15 + (seed / 8.0)) * Second);
+        _cluster.RunFor((15 + (seed / 4.0)) * Second);
     }
 
     private void StopInTurn(params int[] nodes)

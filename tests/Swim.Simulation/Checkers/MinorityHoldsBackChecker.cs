@@ -20,6 +20,7 @@ internal sealed class MinorityHoldsBackChecker(Simulator simulator) : IChecker, 
     private static readonly TimeSpan AckTime = TimeSpan.FromSeconds(3);
 
     private readonly Dictionary<(int From, int To), TimeSpan> _cutSince = [];
+    private (int Faults, bool IsHealed) _seen;
     private string? _violation;
 
     public string Name => "MinorityHoldsBack";
@@ -32,6 +33,9 @@ internal sealed class MinorityHoldsBackChecker(Simulator simulator) : IChecker, 
 
     public void Look(Simulator cluster)
     {
+        // Only a fault or the heal changes a link.
+        if (_seen == (cluster.Faults.Count, cluster.IsHealed)) return;
+        _seen = (cluster.Faults.Count, cluster.IsHealed);
         for (var from = 0; from < cluster.Nodes.Count; from++)
         {
             for (var to = 0; to < cluster.Nodes.Count; to++)

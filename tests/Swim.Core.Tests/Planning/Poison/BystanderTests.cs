@@ -109,7 +109,7 @@ public sealed class BystanderTests
     [Fact]
     public void A_new_planner_continues_a_trial()
     {
-        var cluster = new CrashingCluster(3, Host.Worker);
+        var cluster = new CrashingCluster(3, Host.Worker, decidesAlone: true);
         var jobs = Submit(cluster, 12);
         cluster.CrashUnder(jobs[0]);
         cluster.Pass(60_000);

@@ -35,10 +35,14 @@ internal sealed class CrashingCluster
     private WorkflowId _starting;
     private long _lastConnection;
 
-    public CrashingCluster(int nodes, Host host)
+    public CrashingCluster(int nodes, Host host, bool decidesAlone = false)
     {
         _host = host;
-        Cluster = new KernelCluster(nodes) { Tool = RunTool, OnStart = task => _starting = task.Attempt.Workflow };
+        Cluster = new KernelCluster(nodes, adjust: decidesAlone ? KernelCluster.DecidingAlone : null)
+        {
+            Tool = RunTool,
+            OnStart = task => _starting = task.Attempt.Workflow,
+        };
         Cluster.OnAssigned = (node, given) => _runs.Add(new Run(given.Dispatch.Attempt.Workflow, node, Cluster.NowMs));
         for (var node = 1; node <= nodes; node++) Connect(node);
         Pass(15_000);

@@ -1,4 +1,5 @@
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 using Swim.Core.State;
 using Swim.Core.Workflows;
 
@@ -9,9 +10,11 @@ namespace Swim.Core.Scheduling;
 /// the task where it will be planned again. Parking stores nothing.
 /// </summary>
 internal sealed class TaskParker(
-    CellStore store, ReadyTaskPipeline waiting, MajorityClaimCoordinator majority, LowMemoryGate lowMemory,
+    TurnContext turn, CellStore store, ReadyTaskPipeline waiting, MajorityClaimCoordinator majority, LowMemoryGate lowMemory,
     LargePayloadLimiter largePayloads)
 {
+    private const long MinorityPollMs = 5_000;
+
     private static readonly TimeSpan MemoryRetryDelay = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RivalPollPeriod = TimeSpan.FromMilliseconds(500);
 
@@ -51,10 +54,10 @@ internal sealed class TaskParker(
                 Withdraw(next.Ref);
                 break;
 
-            // The end of the minority plans the workflows again, except for waiting jobs that are untouched.
+            // All such tasks are planned again at the same moment, so that they keep their order when they ask for their limits.
             case HoldReason.Minority:
-                Withdraw(next.Ref);
-                cells.Run!.Touch(task.Index);
+                majority.RemoveTask(cells.Id, task.Index);
+                Defer(cells, task, TimeSpan.FromMilliseconds(MinorityPollMs - (turn.Now.WallMs % MinorityPollMs)));
                 break;
             case HoldReason.MethodCancelling:
                 Withdraw(next.Ref);
