@@ -17,6 +17,8 @@ public sealed class FaultEvidenceTests
 
     public FaultEvidenceTests()
     {
+        // By default, an isolated node leaves stored jobs to the others, so no run would diverge.
+        _cluster.World.Settings = static drawn => drawn with { DecideAloneAfter = TimeSpan.FromTicks(1) };
         _cluster.CollectEvidence();
         foreach (var node in _cluster.Nodes) node.Start();
         Run(5);
