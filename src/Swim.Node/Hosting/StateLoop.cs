@@ -72,6 +72,7 @@ internal sealed class StateLoop : IDisposable
     private volatile string? _degradedReason;
     private volatile string? _methodTrouble;
     private volatile string? _heldWork;
+    private volatile string? _minority;
     private volatile string? _overloadReason;
     private volatile bool _awaitsPartner;
     private volatile bool _isClockOff;
@@ -209,6 +210,9 @@ internal sealed class StateLoop : IDisposable
 
     /// <summary>Describes the decisions that have waited for a quorum for several seconds. It is null if there are none.</summary>
     public string? HeldWork => _heldWork;
+
+    /// <inheritdoc cref="HeldWorkHealth.Minority"/>
+    public string? Minority => _minority;
 
     /// <inheritdoc cref="ReplicaView.OverloadReason"/>
     public string? OverloadReason => _overloadReason;
@@ -516,7 +520,7 @@ internal sealed class StateLoop : IDisposable
         _kernel.OnTimer(now, timer);
         _degradedReason = _replica.DegradedReason;
         _methodTrouble = _replica.Methods.Report;
-        _heldWork = _replica.HeldWork.Report;
+        (_heldWork, _minority) = (_replica.HeldWork.Report, _replica.HeldWork.Minority);
         _overloadReason = _replica.OverloadReason;
         EndTurn(now);
     }

@@ -82,6 +82,8 @@ internal sealed partial class NodeLog(ILogger logger)
             case KeyUnconfirmed m: Work.KeyUnconfirmed(m.Workflow); break;
             case DecidedAlone m: Work.DecidedAlone(m.Workflow); break;
             case WorkHeld m: Work.Held(m.Decisions, m.Workflow, m.Reason); break;
+            case MinorityChanged { Description: { } description }: Links.HoldsWork(description); break;
+            case MinorityChanged: Links.ReleasesWork(); break;
             case WinnerFlipped m: Work.Flipped(m.Workflow, m.Task, m.Attempt, m.To, m.ToExecutor, m.From, m.FromExecutor); break;
             case WorkflowCollected m: Work.Collected(m.Workflow, m.State); break;
             case WorkflowRefused m: Work.BelowFloor(m.Workflow, m.From); break;

@@ -19,6 +19,7 @@ internal sealed class LimitOwnerLease(TurnContext turn)
 
     // The time of the last update. A long gap since then means that this node has stalled.
     private long _lastTicks;
+    private bool _wasInMinority;
 
     /// <summary>The time until which this node may lack some planners' requests, because it has just started or stalled.</summary>
     public long RecoveryUntilTicks { get; private set; } = long.MinValue;
@@ -30,6 +31,10 @@ internal sealed class LimitOwnerLease(TurnContext turn)
     {
         var (now, previous) = (turn.Now, _placement);
         var wasStalled = previous is null || now.Since(_lastTicks) >= StallThreshold;
+
+        // The majority has chosen other owners meanwhile, whose permits this node doesn't know.
+        wasStalled |= _wasInMinority != turn.IsInMinority;
+        _wasInMinority = turn.IsInMinority;
         if (wasStalled) RecoveryUntilTicks = now.After(turn.Settings.Lease);
         (_placement, _lastTicks) = (turn.Placement, now.Ticks);
         while (_previousPlacements.TryPeek(out var oldest) && oldest.UntilTicks <= now.Ticks) _previousPlacements.Dequeue();
@@ -42,6 +47,7 @@ internal sealed class LimitOwnerLease(TurnContext turn)
     public long? GrantsFrom(LimitKey key)
     {
         if (key.OwnerIn(turn.Placement) != turn.Self) return null;
+        if (turn.IsInMinority) return long.MaxValue;
 
         // A node that is alone has no previous owner to wait for.
         if (!turn.Placement.OtherHolders.Any()) return long.MinValue;
