@@ -82,13 +82,15 @@ internal static class LogsCommand
 
     // An attempt with a higher number than the latest may still have run, and had its result discarded. It is missing only if it has no log
     // and no error.
-    private static bool IsMissing(GetLogsResponse logs) => logs.Attempt > logs.LatestAttempt && logs is { Next: 0, Error: null };
+    private static bool IsMissing(GetLogsResponse logs) =>
+        logs.Attempt > logs.LatestAttempt && logs is { Next: 0, Error: null, AttemptDropped: false };
 
     private static BadInputException NoSuchAttempt(GetLogsResponse logs) =>
         new($"There is no attempt {logs.Attempt}: the task's attempt count is {logs.LatestAttempt}.");
 
     private static void Write(TextWriter writer, GetLogsResponse logs)
     {
+        if (logs.AttemptDropped) writer.WriteLine("(the log and error were dropped: only the first attempt and the latest four are kept)");
         if (logs.Dropped > 0) writer.WriteLine($"({logs.Dropped} earlier entries were discarded)");
         foreach (var entry in logs.Entries)
         {

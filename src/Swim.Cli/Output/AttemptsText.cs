@@ -30,6 +30,9 @@ internal static class AttemptsText
     {
         foreach (var attempt in task.Attempts.Where(HasOutput).Reverse())
             WriteStreams(writer, string.Create(CultureInfo.InvariantCulture, $"attempt {attempt.Attempt}"), attempt, int.MaxValue);
+        if (task.DroppedAttempts == 0) return;
+        var dropped = task.DroppedAttempts == 1 ? "attempt 2" : FormattableString.Invariant($"attempts 2 to {task.DroppedAttempts + 1}");
+        writer.WriteLine($"The errors and logs of {dropped} were dropped.");
     }
 
     private static bool HasOutput(TaskAttempt attempt) => attempt.Stdout.Length > 0 || attempt.Stderr.Length > 0;

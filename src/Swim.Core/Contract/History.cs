@@ -172,4 +172,7 @@ internal enum HistoryKind : byte
 
     /// <summary>A handler postponed its work, which isn't a failure.</summary>
     Snoozed = 19,
+
+    /// <summary>The records of a task's older attempts were dropped to save memory.</summary>
+    Dropped = 20,
 }

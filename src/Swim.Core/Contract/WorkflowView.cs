@@ -126,6 +126,9 @@ internal sealed record TaskView(
     /// <summary>The attempts that produced no result, newest first, as far as they fit in the reply.</summary>
     public IReadOnlyList<AttemptView> Attempts { get; init; } = [];
 
+    /// <summary>The number of attempts of this generation, from the second on, whose errors and logs were dropped.</summary>
+    public int DroppedAttempts { get; init; }
+
     /// <summary>
     /// The names of up to <see cref="MergeReport.NamedMax"/> tasks whose results this task received, and which a merge has since replaced.
     /// </summary>

@@ -156,8 +156,12 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
 
     // Once the cluster has recorded the snooze, it decides when the job runs, which is earlier after Requeue or Reschedule.
     private bool WasAdoptionInterrupted() => _adoptedBy is { } adopter && (_job.State!.Name != ScheduledState.StateName
-        || !_taskSnapshot.Attempts.Any(ended =>
-            ended.Generation == _taskSnapshot.Generation && ended.Attempt == adopter && ended.Error?.Code == SnoozedCode));
+        || !HasSnoozed(adopter));
+
+    // If the adoption of an attempt that has since been dropped had been interrupted, a later attempt would have taken it over.
+    private bool HasSnoozed(int attempt) => (attempt > 1 && attempt - 1 <= _taskSnapshot.DroppedAttempts)
+        || _taskSnapshot.Attempts.Any(ended =>
+            ended.Generation == _taskSnapshot.Generation && ended.Attempt == attempt && ended.Error?.Code == SnoozedCode);
 
     // Throws if the adopted state is Failed or isn't due yet.
     private void CompleteAdoption()

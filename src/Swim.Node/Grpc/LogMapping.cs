@@ -14,6 +14,7 @@ internal static class LogMapping
     {
         var (task, finishedAttempt) = (logs.Task, logs.Task.Attempts is [var only] ? only : null);
         var isLatest = logs.Attempt == task.Attempt;
+        var isDropped = logs.Attempt > 1 && logs.Attempt - 1 <= task.DroppedAttempts;
         var hasSucceeded = isLatest && task.State == TaskState.Succeeded;
         var failure = hasSucceeded ? null : finishedAttempt?.Failure ?? (isLatest ? task.Failure : null);
         // A short-lived program has no log. Its output is stored with the attempt's result instead.
@@ -31,6 +32,7 @@ internal static class LogMapping
             Error = failure is { Code.Length: > 0 } ? new V1.Error { Code = failure.Code, Message = failure.Message } : null,
             TaskState = (V1.TaskState)task.State,
             LatestAttempt = task.Attempt,
+            AttemptDropped = isDropped,
         };
     }
 

@@ -131,6 +131,7 @@ internal static class ProtoMapping
             OutputJson = Text(view.Output),
             OutputBytes = view.OutputBytes,
             Generation = view.Generation,
+            DroppedAttempts = view.DroppedAttempts,
             StartedUnixMs = view.StartedUnixMs,
             FinishedUnixMs = view.FinishedUnixMs,
         };

@@ -426,6 +426,7 @@ internal static class PeerSamples
         [
             new Shown(View() with { Tasks = [task], Merges = merges, Facts = facts, SubmittedBy = "ada" }) { Page = (0, 2) },
             new Shown(View()) { IsDelta = true },
+            new LogsShown(task with { DroppedAttempts = 30 }, 2, [], 0),
             new Listed([new(place, "name", WorkflowState.Running, 3, 2, 1, 0) { Facts = facts, Details = details }], false, SomeBuckets()),
             new SchedulesListed([new ListedSchedule(place, schedule)], true, SomeBuckets()),
             new ScheduleShown(schedule, AckLevel.K),

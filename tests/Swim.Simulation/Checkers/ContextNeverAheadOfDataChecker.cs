@@ -100,6 +100,7 @@ internal sealed class ContextNeverAheadOfDataChecker(Simulator cluster) : ICheck
         {
             if (!bucket.Context.Contains(dot) || _collected.Contains(cell.Key.Workflow)) continue;
             if (OnlyLastVersionStaysChecker.IsOverwritten(cell, ScheduleVersions.CurrentOf(bucket.Find(cell.Key.Workflow)))) continue;
+            if (DroppedAttempts.Covers(bucket.Find(cell.Key.Workflow), cell.Key)) continue;
             var held = bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey);
             if (held?.CompareTo(cell) is null or < 0
                 && !cluster.Evidence.ExcusesRestamped(cell) && !cluster.Evidence.ExcusesRestamped(held))

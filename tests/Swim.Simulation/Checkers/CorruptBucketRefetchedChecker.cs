@@ -47,6 +47,7 @@ internal sealed class CorruptBucketRefetchedChecker(Workload work) : IChecker, I
         if (bucket is null) return cells.Count == 0 ? null : $"holds nothing of bucket {number}";
         foreach (var cell in cells)
         {
+            if (DroppedAttempts.Covers(bucket.Find(cell.Key.Workflow), cell.Key)) continue;
             var held = bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey);
             if (held is null || held.CompareTo(cell) < 0) return $"lacks the {cell.Key.Kind} cell of {cell.Key.Workflow}";
         }

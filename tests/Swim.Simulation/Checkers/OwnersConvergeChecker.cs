@@ -1,4 +1,5 @@
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Nodes;
 
 namespace Swim.Simulation.Checkers;
@@ -50,6 +51,7 @@ internal sealed class OwnersConvergeChecker : IChecker
         where owner.IsUp && owner.Replica!.DigestOf(bucket) != holder.Replica!.DigestOf(bucket)
         from cell in holder.Replica!.Held.First(held => held.Number == bucket).Cells
         where !owner.Replica!.HasTombstone(cell.Key.Workflow)
+        where !DroppedAttempts.Covers(owner.Replica!.Find(cell.Key.Workflow), cell.Key)
         where owner.Replica!.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)?.CompareTo(cell) is null or < 0
         select $"n{owner.Index} lacks a {cell.Key.Kind} cell of {cell.Key.Workflow} that n{holder.Index} holds").FirstOrDefault();
 }

@@ -87,8 +87,8 @@ internal sealed class DiskTracker(Simulator cluster, WriteHistory writes) : IObs
         }
     }
 
-    private static bool Holds(ReplicaCore replica, Cell cell) =>
-        replica.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)?.CompareTo(cell) >= 0;
+    private static bool Holds(ReplicaCore replica, Cell cell) => DroppedAttempts.Covers(replica.Find(cell.Key.Workflow), cell.Key)
+        || replica.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)?.CompareTo(cell) >= 0;
 
     private IEnumerable<TrackedWrite> WritesOf(LoggedRecord record) =>
         record.Frames.SelectMany(static frame => frame.Cells).Select(writes.Find).OfType<TrackedWrite>();

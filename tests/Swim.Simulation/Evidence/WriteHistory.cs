@@ -99,6 +99,7 @@ internal sealed class WriteHistory(Simulator cluster) : IObserver
 
     // A context forgets writers whose cells were all overwritten, so an informed successor counts too.
     private bool Knows(Bucket bucket, TrackedWrite write) => bucket.Context.Contains(write.Cell.Dot)
+        || DroppedAttempts.Covers(bucket.Find(write.Workflow), write.Cell.Key)
         || (bucket.Find(write.Workflow)?.Find(write.Kind, write.Cell.Key.Subkey) is { } held
             && Find(held) is { } successor && successor.At >= write.At && !successor.Missed.Contains(write));
 

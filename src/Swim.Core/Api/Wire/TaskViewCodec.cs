@@ -35,7 +35,11 @@ internal static class TaskViewCodec
         .Then(
             static task => task.Child is not null,
             static (ref to, task) => to.WriteId(task.Child ?? default),
-            static (ref from, task) => task with { Child = from.ReadId().OrNull() });
+            static (ref from, task) => task with { Child = from.ReadId().OrNull() })
+        .Then(
+            static task => task.DroppedAttempts > 0,
+            static (ref to, task) => to.Write(task.DroppedAttempts),
+            static (ref from, task) => task with { DroppedAttempts = from.ReadIndex() });
 
     public static WireForm<LogsShown> Logs => new(
         4,
@@ -56,7 +60,7 @@ internal static class TaskViewCodec
     /// Writes a task as input for a view's fingerprint. Nodes of different releases compare fingerprints, so clear any new field here.
     /// </summary>
     public static void WriteForFingerprint(ref MessagePackWriter writer, TaskView task) =>
-        Write(ref writer, task.Attempts.Count == 0 ? task : task with { Attempts = [] });
+        Write(ref writer, task is { Attempts.Count: 0, DroppedAttempts: 0 } ? task : task with { Attempts = [], DroppedAttempts = 0 });
 
     private static void WriteFields(ref MessagePackWriter writer, TaskView task)
     {

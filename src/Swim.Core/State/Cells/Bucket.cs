@@ -145,6 +145,7 @@ internal sealed partial class Bucket
         var workflow = Find(cell.Key.Workflow) ?? AddWorkflow(cell.Key.Workflow);
         if (isLocal) workflow.CacheDecodedCells();
         using var scope = workflow.BeginWorkScope();
+        if (DroppedAttempts.Covers(workflow, cell.Key)) return false;
 
         // The result is null if the stored cell wins. `removed` is a task result that must go because the task has too many.
         if (workflow.ComputeMerge(cell) is not var (position, replaced, removed)) return false;
@@ -162,6 +163,11 @@ internal sealed partial class Bucket
         workflow.ChargeMemory(MemoryAccount.SizeOf(cell) - (replaced is null ? 0 : MemoryAccount.SizeOf(replaced)));
         workflow.Put(position, cell, NextVersion());
         if (removed is not null) RemoveCell(workflow, removed);
+        if (cell.Key.Kind == CellKind.DroppedAttempts)
+        {
+            foreach (var covered in DroppedAttempts.FindCovered(workflow, cell)) RemoveCell(workflow, covered);
+        }
+
         return true;
     }
 

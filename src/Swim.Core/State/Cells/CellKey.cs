@@ -193,7 +193,7 @@ internal enum CellKind : byte
     Status = 0x41,
 
     /// <summary>
-    /// A set element, never removed, for an attempt that finished without a result. The subkey is (task, generation and attempt, executor).
+    /// A set element for an attempt that finished without a result. The subkey is (task, generation and attempt, executor).
     /// </summary>
     AttemptEnd = 0x81,
 
@@ -320,6 +320,12 @@ internal enum CellKind : byte
 
     /// <summary>A set element that records that a majority had a workflow as succeeded, with some tasks skipped by a condition.</summary>
     SuccessConfirmed = 0x98,
+
+    /// <summary>
+    /// A max register that replaces the cells of a task's older attempts with their counts. The subkey is (task, generation). It sorts
+    /// after the status, so that repair never delivers it while the status still names one of those attempts.
+    /// </summary>
+    DroppedAttempts = 0x99,
 }
 
 /// <summary>Specifies how two values of the same cell are merged.</summary>

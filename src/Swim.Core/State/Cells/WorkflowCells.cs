@@ -288,7 +288,9 @@ internal sealed partial class WorkflowCells
     /// <summary>The total size of the cells of kind <see cref="CellKind.LogPage"/>.</summary>
     internal int LogBytes { get; private set; }
 
-    /// <summary>Returns a task's attempts in one generation that finished without a result, in ascending order.</summary>
+    /// <summary>
+    /// Returns a task's attempts in one generation that finished without a result, in ascending order, except for those that were dropped.
+    /// </summary>
     public IEnumerable<(int Attempt, NodeId Executor, AttemptEndValue End)> EndsOf(int task, int generation) =>
         AttemptEndCells(task, generation, 0)
             // The subkey has the generation in the upper half of `B`, the attempt in its lower half, and the executor in `C`.
@@ -298,6 +300,7 @@ internal sealed partial class WorkflowCells
     /// <summary>Returns true if the attempt is known to have finished without a result.</summary>
     public bool HasEnded(int task, int generation, int attempt)
     {
+        if (DroppedAttempts.Of(this, task, generation).Contains(attempt)) return true;
         if (!MayHave(CellKind.AttemptEnd)) return false;
         var number = CellPayloads.AttemptEndKey(task, generation, attempt, NodeId.None).B;
         return AttemptEndCells(task, generation, attempt).TakeWhile(end => end.Key.Subkey.B == number)
@@ -315,11 +318,12 @@ internal sealed partial class WorkflowCells
     /// Counts a task's attempts in one generation that have ended with a snooze, which means that the handler postponed its work without
     /// failing.
     /// </summary>
-    internal int CountSnoozes(int task, int generation) => EndsOf(task, generation).Count(static ended => ended.End.IsSnooze);
+    internal int CountSnoozes(int task, int generation) =>
+        DroppedAttempts.Of(this, task, generation).Snoozes + EndsOf(task, generation).Count(static ended => ended.End.IsSnooze);
 
     /// <summary>Counts the attempts that count toward the retry limit.</summary>
-    internal int CountFailures(int task, int generation) =>
-        MayHave(CellKind.AttemptEnd) ? EndsOf(task, generation).Count(static ended => !ended.End.Lost && !ended.End.IsSnooze) : 0;
+    internal int CountFailures(int task, int generation) => DroppedAttempts.Of(this, task, generation).Failures
+        + (MayHave(CellKind.AttemptEnd) ? EndsOf(task, generation).Count(static ended => ended.End.IsFailure) : 0);
 
     /// <summary>True if the attempt that the status names has ended with a snooze.</summary>
     internal bool IsSnoozed(int task, TaskStatus status) =>
@@ -396,11 +400,15 @@ internal sealed partial class WorkflowCells
     /// <inheritdoc cref="CellList.Detach"/>
     internal void Detach() => _cells.Detach();
 
-    /// <summary>Removes a result, or a chunk of an old version of a schedule.</summary>
+    /// <summary>Removes a result, a chunk of an old version of a schedule, or a cell of a dropped attempt.</summary>
     internal void Remove(Cell cell, long version)
     {
-        Invariant.Holds(cell.Key.Kind is CellKind.Result or CellKind.Chunk, "only results and chunks are removed singly");
+        Invariant.Holds(
+            cell.Key.Kind is CellKind.Result or CellKind.Chunk || DroppedAttempts.Covers(this, cell.Key),
+            "only results, chunks and the cells of dropped attempts are removed singly");
         Version = version;
+        if (cell.Key.Kind == CellKind.OutputTail) _extras!.OutputTailBytes -= cell.Payload.Length;
+        if (cell.Key.Kind == CellKind.LogPage) LogBytes -= cell.Payload.Length;
         _cells.Remove(_cells.Locate(cell.Key.Kind, cell.Key.Subkey));
         Observer?.OnCellChanged(cell.Key);
     }

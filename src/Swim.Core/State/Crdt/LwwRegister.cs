@@ -10,8 +10,8 @@ namespace Swim.Core.State;
 /// <remarks>
 /// Merge rule: the greater of two writes stays. Writes are compared by these criteria, until one differs:
 /// <list type="number">
-/// <item>The value's own rank, if its kind has one: a task's status, a call ID, a committed journal entry's rank, or a successor's
-/// number.</item>
+/// <item>The value's own rank, if its kind has one: a task's status, a call ID, a committed journal entry's rank, a successor's
+/// number, or the last dropped attempt.</item>
 /// <item>The hybrid logical timestamp, and then the node ID. The later write wins, except for a definition. A status includes both in its
 /// own rank.</item>
 /// <item>The dot, which is the write's unique ID.</item>
@@ -52,6 +52,7 @@ internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subke
         var order = left.Key.Kind == CellKind.Status ? left.Status.CompareTo(right.Status) : CallIdOf(left).CompareTo(CallIdOf(right));
         if (left.Key.Kind == CellKind.CommitMarker) order = CommittedEntry.Of(left).Rank.CompareTo(CommittedEntry.Of(right).Rank);
         if (left.Key.Kind == CellKind.Successor) order = SuccessorLink.Of(left).Number.CompareTo(SuccessorLink.Of(right).Number);
+        if (left.Key.Kind == CellKind.DroppedAttempts) order = DroppedAttempts.Of(left).Last.CompareTo(DroppedAttempts.Of(right).Last);
         if (order == 0 && left.Key.Kind != CellKind.Status) order = CompareTimestamps(left, right);
         if (order == 0) order = left.Dot.CompareTo(right.Dot);
         return order != 0 ? order : left.Payload.Span.SequenceCompareTo(right.Payload.Span);

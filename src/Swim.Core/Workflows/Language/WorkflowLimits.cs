@@ -59,9 +59,7 @@ internal static class WorkflowLimits
     /// <summary>The maximum delay that a handler can request before its next attempt.</summary>
     internal static readonly TimeSpan RetryAfterMax = TimeSpan.FromDays(366);
 
-    /// <summary>
-    /// The number of times that a handler can postpone a task. Each snooze adds stored data, so further snoozes count as failures.
-    /// </summary>
+    /// <summary>The number of times that a handler can postpone a task. Further snoozes count as failures.</summary>
     internal const int SnoozesMax = 1_000;
 
     /// <summary>The maximum length of <c>wait_for</c>, and the maximum <c>timeout</c> of a workflow, 3,650 days.</summary>

@@ -47,7 +47,9 @@ internal static class StaleInputs
         if (!task.RecordsInputs || cells.StatusOf(task.Index) is not { } status) return null;
         if ((TokenOf(cells, task.Index, status) ?? (evenCancelled ? status.Detail.Token : null)) is not { } token) return null;
         var key = RunPayloads.InputsKey(task.Index, status.Generation, status.Attempt, token, status.Detail.Executor);
-        return cells.Find(CellKind.Inputs, key) is { } cell ? RunPayloads.Inputs(cell) : null;
+        if (cells.Find(CellKind.Inputs, key) is { } cell) return RunPayloads.Inputs(cell);
+        var wasDropped = DroppedAttempts.Of(cells, task.Index, status.Generation).Contains(status.Attempt);
+        return wasDropped ? FirstInputsOf(cells, task, status) : null;
     }
 
     /// <summary>Returns the inputs of the task's current attempt that have since been replaced.</summary>
@@ -62,6 +64,18 @@ internal static class StaleInputs
         // Without a dot, the task had no result when the input was recorded, and `Hash` holds the task's state instead.
         if (input.Dot == default) return (ulong)run[input.Task] != input.Hash;
         return cells.WinnerOf(input.Task) is not { } winner || (winner.Dot != input.Dot && RunPayloads.Result(winner).Hash != input.Hash);
+    }
+
+    // An attempt can win after the other side of a partition has dropped its number, and its inputs with it. Inputs change only through a
+    // merge, so those of the first attempt stand in. If each side made a first attempt, the one from the winner's planner counts. Without
+    // that, a stale one counts, because an unnecessary rerun is better than a result that is based on a replaced input.
+    private static InputsValue? FirstInputsOf(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    {
+        var first = RunPayloads.InputsKey(task.Index, status.Generation, 1, 0, NodeId.None).B;
+        return cells.OfTask(CellKind.Inputs, task.Index).Where(cell => cell.Key.Subkey.B == first)
+            .OrderByDescending(cell => (cell.Node == status.Node, HasStaleInput(cell))).Select(RunPayloads.Inputs).FirstOrDefault();
+
+        bool HasStaleInput(Cell cell) => RunPayloads.Inputs(cell).Inputs.Any(input => IsStale(cells, cells.Run!, input));
     }
 
     private static ulong? TokenOf(WorkflowCells cells, int task, TaskStatus status) => status.State switch

@@ -127,6 +127,7 @@ internal static class WorkflowViews
             // `status` is null for a skipped task, which still has a generation.
             Generation = cells.StatusOf(task.Index)?.Generation ?? 0,
             Attempts = attempts,
+            DroppedAttempts = status is null ? 0 : DroppedAttempts.Of(cells, task.Index, status.Generation).Count,
             Child = status?.IsControl == true ? cells.ChildIdOf(task.Index) : null,
             Progress = state != TaskState.Running ? null
                 : status!.IsControl ? FlowText.ProgressOf(cells, task, status!)

@@ -25,8 +25,10 @@ internal sealed class ReturnedWorkflowStarter(
         if (cells.Root is not { } root) return false;
         var (attempt, (canonical, input)) = (ended.Attempt, ReturnedWorkflow.Decode(ended.Outcome.Output));
         var (task, inputs) = (cells.Definition!.Tasks[attempt.Task], RecordedInputsOf(cells, attempt, executor));
-        // The claim was made on another side of a partition, and its cells haven't arrived yet.
-        if (task.Inputs.Count > 0 && inputs is null && status?.Detail.Token != attempt.Token) return false;
+        // The claim was made on another side of a partition, and its cells haven't arrived yet. Those of a dropped attempt never will, so
+        // its outcome is ignored, and the later attempts continue.
+        if (task.Inputs.Count > 0 && inputs is null && status?.Detail.Token != attempt.Token)
+            return DroppedAttempts.Of(cells, attempt.Task, attempt.Generation).Contains(attempt.Attempt);
         var body = WorkflowReader.FromCanonical(canonical.Span, turn.Settings.Level).Definition;
         if (body is not null && !store.System.Level.IsActive(body.Level)) return false;
         if (attempt.Attempt == int.MaxValue) return true;

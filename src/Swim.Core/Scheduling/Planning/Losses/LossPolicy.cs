@@ -50,8 +50,9 @@ internal static class LossPolicy
 
     /// <summary>Returns true if the task's next attempt may be preempted.</summary>
     public static bool MayBePreempted(WorkflowCells cells, TaskDefinition task, int generation) =>
-        task.Scheduling.IsPreemptible
-        && cells.EndsOf(task.Index, generation).Count(static end => end.End is { Lost: true, Failure.Code: Preempted }) < PreemptionsMax;
+        task.Scheduling.IsPreemptible && CountPreemptions(cells, task.Index, generation) < PreemptionsMax;
+
+    public static bool IsPreemption(AttemptEndValue end) => end is { Lost: true, Failure.Code: Preempted };
 
     /// <summary>Returns the message with which the task must fail as POISONED, or null if it may be retried.</summary>
     public static string? FindPoisonReason(WorkflowCells cells, TaskDefinition task, int generation)
@@ -72,11 +73,16 @@ internal static class LossPolicy
     public static TimeSpan RetryDelayOf(WorkflowCells cells, TaskDefinition task, int generation)
     {
         // A worker's task is retried at once as often as it takes to try `DistinctLocationsMax` workers. Other tasks never wait.
-        var excessLosses = task.Need.IsForWorker
-            ? cells.EndsOf(task.Index, generation).Count(static end => end.End.Lost) - DistinctLocationsMax
-            : 0;
+        var excessLosses = task.Need.IsForWorker ? CountLosses(cells, task.Index, generation) - DistinctLocationsMax : 0;
 
         // `NoRetry` only supplies the default backoff, which doubles with each further loss. The 0 means that no delay was requested.
         return excessLosses > 0 ? WorkflowDefaults.NoRetry.WaitAfter(excessLosses, 0) : TimeSpan.Zero;
     }
+
+    private static int CountLosses(WorkflowCells cells, int task, int generation) =>
+        DroppedAttempts.Of(cells, task, generation).Losses + cells.EndsOf(task, generation).Count(static ended => ended.End.Lost);
+
+    private static int CountPreemptions(WorkflowCells cells, int task, int generation) =>
+        DroppedAttempts.Of(cells, task, generation).Preemptions
+        + cells.EndsOf(task, generation).Count(static ended => IsPreemption(ended.End));
 }

@@ -15,7 +15,7 @@ internal sealed class LossRecord
     private const long FirstTrialWindowMs = 10 * 60_000;
     private const int PeriodGrowthsMax = 8;
 
-    private readonly List<(string Worker, NodeId Node)> _lossLocations = [];
+    private readonly List<ulong> _lossLocations = [];
 
     // The losses that have counted in a row, and the total that were excused because they happened outside a required trial.
     private int _consecutiveLosses;
@@ -29,8 +29,8 @@ internal sealed class LossRecord
     {
     }
 
-    /// <summary>The worker or node of each loss that counts against the task.</summary>
-    public IReadOnlyList<(string Worker, NodeId Node)> LossLocations => _lossLocations;
+    /// <summary>Identifies the worker or node of each loss that counts against the task.</summary>
+    public IReadOnlyList<ulong> LossLocations => _lossLocations;
 
     /// <summary>True if the last loss happened during a trial.</summary>
     public bool HasFailedTrial { get; private set; }
@@ -49,16 +49,23 @@ internal sealed class LossRecord
     public static LossRecord Of(WorkflowCells cells, int task, int generation)
     {
         var record = new LossRecord();
-
-        // Subkey B has the generation in its upper half, and the attempt number in its lower half.
-        var ends = cells.OfTask(CellKind.AttemptEnd, task).Where(cell => cell.Key.Subkey.B >> 32 == (ulong)generation)
-            .Select(static cell => (Cell: cell, End: CellPayloads.AttemptEnd(cell)))
-            .Where(static loss =>
-                loss.End is { Lost: true, Failure.Code: not (LossPolicy.Stopped or LossPolicy.NotStarted or LossPolicy.Preempted) });
-        // Both sides of a partition may have lost the same attempt.
-        foreach (var (cell, end) in ends.DistinctBy(static loss => loss.Cell.Key.Subkey.B)) record.Add(cell, end);
+        var stored = StoredCrashesOf(cells, task, generation).ToList();
+        foreach (var (_, loss) in stored.Where(static crash => crash.Attempt < DroppedAttempts.First)) record.Add(loss);
+        foreach (var loss in DroppedAttempts.Of(cells, task, generation).Crashes) record.Add(loss);
+        foreach (var (_, loss) in stored.Where(static crash => crash.Attempt >= DroppedAttempts.First)) record.Add(loss);
         return record;
     }
+
+    /// <summary>Returns the losses that the task may have caused, in ascending order, except for the attempts that were dropped.</summary>
+    public static IEnumerable<(int Attempt, CrashLoss Loss)> StoredCrashesOf(WorkflowCells cells, int task, int generation) =>
+        // Subkey B has the generation in its upper half, and the attempt number in its lower half.
+        cells.OfTask(CellKind.AttemptEnd, task).Where(cell => cell.Key.Subkey.B >> 32 == (ulong)generation)
+            .Select(static cell => (Cell: cell, End: CellPayloads.AttemptEnd(cell)))
+            .Where(static loss =>
+                loss.End is { Lost: true, Failure.Code: not (LossPolicy.Stopped or LossPolicy.NotStarted or LossPolicy.Preempted) })
+            // Both sides of a partition may have lost the same attempt.
+            .DistinctBy(static loss => loss.Cell.Key.Subkey.B)
+            .Select(static loss => ((int)(uint)loss.Cell.Key.Subkey.B, CrashOf(loss.Cell, loss.End)));
 
     /// <summary>Returns the longest time that the task must still wait for a trial, or zero if it runs without one.</summary>
     public TimeSpan WaitLeft(long nowMs) => ClampRemaining(_lastLossMs + TrialWindowMs - nowMs, TrialWindowMs);
@@ -72,21 +79,23 @@ internal sealed class LossRecord
     // The upper bound is needed because a timestamp may come from a clock that was ahead.
     private TimeSpan ClampRemaining(long ms, long maxMs) => TimeSpan.FromMilliseconds(NeedsTrial ? Math.Clamp(ms, 0, maxMs) : 0);
 
-    private void Add(Cell cell, AttemptEndValue end)
+    // A loss is located by its worker or, if it has none, by its executor, which is subkey C.
+    private static CrashLoss CrashOf(Cell cell, AttemptEndValue end) =>
+        new(cell.Timestamp.PhysicalMs, end.RunMs, end.Worker.Length > 0 ? StableHash.Of(end.Worker) : cell.Key.Subkey.C);
+
+    private void Add(CrashLoss loss)
     {
-        var lostMs = cell.Timestamp.PhysicalMs;
+        var lostMs = loss.AtUnixMs;
         // A loss without a duration was stored by a release that ran no trials, so it always counts.
-        var counts = _consecutiveLosses < LossesBeforeTrial || end.RunMs is not { } runMs
+        var counts = _consecutiveLosses < LossesBeforeTrial || loss.RunMs is not { } runMs
             || TrialLeft(lostMs - runMs, lostMs) > TimeSpan.Zero;
         HasFailedTrial = counts && _consecutiveLosses >= LossesBeforeTrial;
         // An excused loss was probably caused by another task's crash. It starts a new series, as it does for a task that has just caused
         // its first crash. Both tasks then need a trial at the same time.
         _consecutiveLosses = counts ? _consecutiveLosses + 1 : 1;
         _lastLossMs = lostMs;
-        _lastRunMs = end.RunMs ?? 0;
-
-        // A loss is located by its worker or, if it has none, by its executor, which is subkey C.
-        if (counts) _lossLocations.Add((end.Worker, end.Worker.Length > 0 ? NodeId.None : new NodeId(cell.Key.Subkey.C)));
+        _lastRunMs = loss.RunMs ?? 0;
+        if (counts) _lossLocations.Add(loss.Location);
         else _excusedLosses++;
     }
 }

@@ -66,6 +66,9 @@ internal sealed record AttemptEndValue(bool Lost, TaskFailure Failure)
     /// <summary>True if the handler has only postponed its work. Such an attempt is neither lost nor failed.</summary>
     internal bool IsSnooze { get; init; }
 
+    /// <summary>True if the attempt counts toward the retry limit.</summary>
+    internal bool IsFailure => !Lost && !IsSnooze;
+
     /// <summary>Set if the attempt was the task's last, and the FAILED status had to wait for a quorum check.</summary>
     internal HeldAttemptDetail? Held { get; init; }
 }
@@ -290,6 +293,8 @@ internal static class CellPayloads
             case CellKind.Trace: return cell.Payload.Length <= SubmitCommand.TraceBytesMax;
             case CellKind.TaskCheckpoint: TaskCheckpoint.Read(ref reader); break;
             case CellKind.LogPage: LogPage.Read(ref reader); break;
+            case CellKind.DroppedAttempts when !DroppedAttempts.IsValidKey(cell.Key.Subkey): return false;
+            case CellKind.DroppedAttempts: DroppedAttempts.Read(ref reader); break;
             default: return true; // An unknown kind is stored and forwarded unchanged.
         }
 

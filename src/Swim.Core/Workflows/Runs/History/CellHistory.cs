@@ -40,7 +40,7 @@ internal readonly struct CellHistory(WorkflowCells cells, Cell cell)
             BelongsToTask && cell.Status is { Rank: 1 } status
                 && !cells.EndsOf(Task, status.Generation).Any(end => ReportsSameFailure(end.End, status)),
         CellKind.Result or CellKind.AttemptEnd or CellKind.Duplicate or CellKind.Inputs or CellKind.ConditionFalse or CellKind.Reopened
-            or CellKind.AttemptPassed or CellKind.Displaced => BelongsToTask,
+            or CellKind.AttemptPassed or CellKind.Displaced or CellKind.DroppedAttempts => BelongsToTask,
         _ => false,
     };
 
@@ -97,8 +97,19 @@ internal readonly struct CellHistory(WorkflowCells cells, Cell cell)
         CellKind.Inputs when RunPayloads.Inputs(cell) is var inputs =>
             OfAttempt(HistoryKind.Decided, DescribeInputs(inputs)) with { Executor = inputs.Executor },
         CellKind.ConditionFalse => NewEntry(HistoryKind.Skipped, $"'when' is false: {cells.Definition!.Tasks[Task].Flow.When}"),
+        CellKind.DroppedAttempts => OfDropped(DroppedAttempts.Of(cell)),
         _ => OfReopening(cell.Key.Subkey),
     };
+
+    // `B` is the generation.
+    private HistoryEntry OfDropped(DroppedAttempts dropped)
+    {
+        var attempts = dropped.Count == 1 ? $"attempt {dropped.Last}" : $"attempts {DroppedAttempts.First} to {dropped.Last}";
+        (int Count, string Word)[] counts = [(dropped.Failures, "failed"), (dropped.Snoozes, "snoozed"), (dropped.Losses, "lost")];
+        var summary = string.Join(", ", counts.Where(static one => one.Count > 0).Select(static one => $"{one.Count} {one.Word}"));
+        var text = $"the errors and logs of {attempts}{(summary.Length > 0 ? $" ({summary})" : "")}";
+        return NewEntry(HistoryKind.Dropped, text) with { Generation = (int)cell.Key.Subkey.B };
+    }
 
     private HistoryEntry OfDecision(StoredDecision stored) =>
         NewEntry(HistoryKind.Decided, MethodRunText.Describe(stored.Decision)) with { Task = cells.Method!.Task.Id };

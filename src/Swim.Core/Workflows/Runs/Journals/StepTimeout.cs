@@ -21,8 +21,11 @@ internal static class StepTimeout
         var message = $"{task.Tool} didn't finish within its TotalTimeout.";
 
         // Each manual retry is a new generation, so an error from before the retry isn't reported again.
-        var lastError = child.EndsOf(task.Index, child.StatusOf(task.Index)?.Generation ?? 0)
-            .Where(static ended => ended.End is { Lost: false, IsSnooze: false }).Select(static ended => ended.End.Failure).LastOrDefault();
+        var generation = child.StatusOf(task.Index)?.Generation ?? 0;
+        var dropped = DroppedAttempts.Of(child, task.Index, generation);
+        var lastError = child.EndsOf(task.Index, generation)
+            .Where(ended => ended.End.IsFailure && (dropped.Failures == 0 || ended.Attempt > dropped.Last))
+            .Select(static ended => ended.End.Failure).LastOrDefault();
         if (lastError is not null)
             message += $" Its last error was {lastError.Code}: {CellPayloads.Clip(lastError.Message, CauseBytesMax)}";
         return new TaskFailure(FlowCodes.Timeout, message, Retryable: false);
