@@ -143,7 +143,9 @@ public static class JobCalls
     internal static Submission CreateSubmission(
         SwimClient client, LambdaExpression call, JobOptions? options, IServiceProvider? scope = null)
     {
-        var job = JobDocument.Encode(JobCall.Read(call), options ?? JobOptions.Default, client.Json.ForHandlers, client.Handlers);
+        options ??= JobOptions.Default;
+        JobDocument.ValidateTime(options, client.Environment.Time);
+        var job = JobDocument.Encode(JobCall.Read(call), options, client.Json.ForHandlers, client.Handlers);
         return client.Environment.Hooks.Apply(job, client.Handlers, scope);
     }
 

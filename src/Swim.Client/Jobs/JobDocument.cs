@@ -185,8 +185,7 @@ internal static class JobDocument
 
     private static (string Field, string Value)? WaitOf(JobOptions options) => options switch
     {
-        { At: { } time } when time > DateTimeOffset.UnixEpoch =>
-            ("time", time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture)),
+        { At: { } time } when time > DateTimeOffset.UnixEpoch => ("time", TextOf(time)),
         { Delay: { TotalMilliseconds: >= 1 } delay } => ("delay", DocumentSyntax.Duration(delay)),
         _ => null,
     };
@@ -204,6 +203,25 @@ internal static class JobDocument
             $"Timeout ({timeout}) must be from 1 ms to {DocumentSyntax.WaitMax.Days} days.",
         _ => FindOptionsError(options with { Timeout = null }),
     };
+
+    /// <summary>
+    /// Returns an error message if <see cref="JobOptions.At"/> is too far ahead, or null. Only new calls are checked, because outbox rows,
+    /// journals and Hangfire jobs may hold any time.
+    /// </summary>
+    public static string? FindTimeError(JobOptions options, DateTimeOffset now) => options.At - now > DocumentSyntax.WaitMax
+        ? $"At ({TextOf(options.At.GetValueOrDefault())}) is too far ahead. A job can wait for up to {DocumentSyntax.WaitMax.Days} days."
+        : null;
+
+    /// <exception cref="ArgumentException"><see cref="JobOptions.At"/> is too far ahead.</exception>
+    public static void ValidateTime(JobOptions options, TimeProvider time)
+    {
+        if (options.At is not null && FindTimeError(options, time.GetUtcNow()) is { } error)
+            throw new ArgumentException(error, nameof(options));
+    }
+
+    /// <summary>Returns a due time as it appears in a job's input.</summary>
+    public static string TextOf(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>Returns an error message if a job's options are invalid, or null.</summary>
     public static string? FindOptionsError(JobOptions options) => options switch

@@ -28,7 +28,8 @@ public sealed record JobOptions
     public TimeSpan? MaxDelay { get; init; }
 
     /// <summary>
-    /// Gets the earliest time at which the job can start. By default, or if the time has passed, the job is due immediately.
+    /// Gets the earliest time at which the job can start, up to 3,650 days ahead. By default, or if the time has passed, the job is due
+    /// immediately.
     /// </summary>
     /// <remarks>You can't set both this property and <see cref="Delay"/>.</remarks>
     public DateTimeOffset? At { get; init; }

@@ -34,7 +34,9 @@ public sealed class WorkflowReference
     /// <param name="file">The caller's source file, for diagnostics. The compiler supplies this value.</param>
     /// <param name="line">The caller's line number, for diagnostics. The compiler supplies this value.</param>
     /// <returns>A task that completes when the recipient has stored the signal.</returns>
-    /// <exception cref="StepFailedException">The recipient doesn't exist, or has finished.</exception>
+    /// <exception cref="StepFailedException">
+    /// The recipient is invalid, doesn't exist or has finished, or the payload is too large.
+    /// </exception>
     /// <exception cref="OperationCanceledException">The step or the run was cancelled.</exception>
     public Task SignalAsync<T>(
         SwimEvent<T> @event, T payload, SendStepOptions? options = null,
@@ -56,7 +58,8 @@ public sealed class WorkflowReference
     /// <param name="line">The caller's line number, for diagnostics. The compiler supplies this value.</param>
     /// <returns>A task whose result is the reply.</returns>
     /// <exception cref="StepFailedException">
-    /// The recipient replied with an error, doesn't exist or has finished, or the deadline has passed.
+    /// The recipient replied with an error, is invalid, doesn't exist or has finished, the payload is too large, or the deadline has
+    /// passed.
     /// </exception>
     /// <exception cref="OperationCanceledException">The step or the run was cancelled.</exception>
     public Task<TReply> AskAsync<TPayload, TReply>(
@@ -78,7 +81,7 @@ public sealed class WorkflowReference
     /// <param name="line">The caller's line number, for diagnostics. The compiler supplies this value.</param>
     /// <returns>A task whose result is the reply.</returns>
     /// <exception cref="StepFailedException">
-    /// The recipient replied with an error, doesn't exist or has finished, or the deadline has passed.
+    /// The recipient replied with an error, is invalid, doesn't exist or has finished, or the deadline has passed.
     /// </exception>
     /// <exception cref="OperationCanceledException">The step or the run was cancelled.</exception>
     public Task<TReply> AskAsync<TReply>(

@@ -94,6 +94,7 @@ internal sealed record OutboxWriter
         var call = JobCall.Read(lambda, new ArgumentGuard(generated).Guard);
         foreach (var value in call.Values) generated.CheckKeyOf(value);
         KeyText.Validate("concurrency key", "a job", options.ConcurrencyKey);
+        JobDocument.ValidateTime(options, Environment.Time);
         // The delay is converted to an absolute time, so that a late relay doesn't lengthen it.
         if (options is { At: null, After: null, Delay: { } delay } && delay > TimeSpan.Zero && delay <= DocumentSyntax.WaitMax)
             options = options with { At = Environment.Time.GetUtcNow() + delay, Delay = null };

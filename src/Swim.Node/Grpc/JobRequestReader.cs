@@ -45,8 +45,14 @@ internal static partial class JobRequestReader
     };
 
     /// <summary>Throws an API error if the request is invalid. The caller must have reserved the memory for parsing.</summary>
-    public static Submission Read(EnqueueJobRequest request)
+    public static Submission Read(EnqueueJobRequest request, long nowMs)
     {
+        if (request.AtUnixMs > nowMs + (long)WorkflowLimits.WaitMax.TotalMilliseconds)
+        {
+            throw ApiErrors.Invalid($"at_unix_ms ({request.AtUnixMs}) is too far ahead. A job can wait for up to "
+                + $"{WorkflowLimits.WaitMax.Days} days. Specify the milliseconds since 1970.");
+        }
+
         var job = Encode(request);
         if (request is { CallId.Length: > 0, Key: "" }) throw ApiErrors.Invalid("call_id needs a key. Set the job key, or omit call_id.");
         if (request.ConcurrencyKey.Length > SchedulingReader.KeyLengthMax)
@@ -153,8 +159,7 @@ internal static partial class JobRequestReader
         unixMs == 0 ? null
         : unixMs is >= LikelySecondsMin and < LikelySecondsMax
             ? throw ApiErrors.Invalid($"at_unix_ms ({unixMs}) is in 1970, so it is probably in seconds. Specify milliseconds.")
-        : unixMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() ? DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(0, unixMs))
-        : throw ApiErrors.Invalid($"at_unix_ms ({unixMs}) is too far ahead. Specify the milliseconds since 1970.");
+        : DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(0, unixMs));
 
     private static TimeSpan? DurationUnlessZero(long ms) => ms == 0 ? null : DurationOf(ms);
 

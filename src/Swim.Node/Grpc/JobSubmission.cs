@@ -14,11 +14,11 @@ namespace Swim.Node.Grpc;
 /// </summary>
 internal sealed partial class JobSubmission(WorkflowsService service, WorkflowCompiler compiler, ServerCallContext context)
 {
-    public async Task<SubmitWorkflowResponse> SubmitAsync(EnqueueJobRequest request)
+    public async Task<SubmitWorkflowResponse> SubmitAsync(EnqueueJobRequest request, long nowMs)
     {
         Submission job;
         using (await compiler.ReserveIfLargeAsync([request.ArgumentsJson], context.CancellationToken).ConfigureAwait(false))
-            job = JobRequestReader.Read(request);
+            job = JobRequestReader.Read(request, nowMs);
         try
         {
             var response = await service.SubmitWorkflow(job.Request, context).ConfigureAwait(false);

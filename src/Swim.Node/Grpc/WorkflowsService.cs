@@ -111,7 +111,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     {
         var @namespace = NamespaceOf(request.Namespace, context);
         CheckWait(request.WaitMs);
-        var response = await new JobSubmission(this, _compiler, context).SubmitAsync(request).ConfigureAwait(false);
+        var response = await new JobSubmission(this, _compiler, context).SubmitAsync(request, node.NowMs).ConfigureAwait(false);
         if (request.WaitMs == 0) return response;
         // The wait must not keep other large requests out.
         if (HttpCall.FeatureOf<TransferMonitor>(context) is { } transfer)

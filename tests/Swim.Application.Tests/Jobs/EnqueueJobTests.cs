@@ -55,7 +55,8 @@ public sealed class EnqueueJobTests
             request.Aliases.Add("mail:deliver");
             Expression<Action<Mailer>> call = m => m.Send(7, "de", default);
             var sent = JobCalls.CreateSubmission(cluster.Client, call, options).Finalized(cluster.Client.Environment).Request;
-            Assert.Equal(WithoutDocument(sent, options), WithoutDocument(Node.Grpc.JobRequestReader.Read(request).Request, options));
+            var read = Node.Grpc.JobRequestReader.Read(request, Clusters.Start.ToUnixTimeMilliseconds());
+            Assert.Equal(WithoutDocument(sent, options), WithoutDocument(read.Request, options));
 
             // The two jobs get different keys, so that both are stored.
             var fromCode = await cluster.Client.EnqueueAsync(call, options with { Key = options.Key?.ToUpperInvariant() });

@@ -156,6 +156,7 @@ public sealed class JobTests
             "not both", () => swim.EnqueueAsync<Mailer>(m => m.Once(), new() { Delay = TimeSpan.Zero, At = Clusters.Start }));
         await AssertRefusedAsync("Attempts (0)", () => swim.EnqueueAsync<Mailer>(m => m.Once(), new() { Attempts = 0 }));
         await AssertRefusedAsync("up to 3650 days", () => swim.EnqueueAsync<Mailer>(m => m.Once(), new() { Delay = TimeSpan.MaxValue }));
+        await AssertRefusedAsync("too far ahead", () => swim.EnqueueAsync<Mailer>(m => m.Once(), new() { At = DateTimeOffset.MaxValue }));
         await AssertRefusedAsync("Key must have", () => swim.EnqueueAsync<Mailer>(m => m.Once(), new() { Key = "" }));
         var tick = await Assert.ThrowsAsync<InvalidOperationException>(() => swim.EnqueueAsync<Mailer>(m => m.Digest(SwimJob.Tick)));
         Assert.Contains("AddSchedule", tick.Message);

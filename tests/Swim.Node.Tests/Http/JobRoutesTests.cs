@@ -38,6 +38,7 @@ public sealed class JobRoutesTests(LiveNode node) : IClassFixture<LiveNode>
     [InlineData("""{"handler":"a:b","backoff_ms":2500,"max_backoff_ms":7}""", "max_backoff_ms (7) is less than backoff_ms (2500)")]
     [InlineData("""{"handler":"a:b","timeout_ms":-5}""", "timeout_ms (-5) must be")]
     [InlineData("""{"handler":"a:b","at_unix_ms":"9223372036854775807"}""", "too far ahead")]
+    [InlineData("""{"handler":"a:b","at_unix_ms":"221845392000000"}""", "up to 3650 days")]
     [InlineData("""{"handler":"a:b","at_unix_ms":1799145222}""", "probably in seconds")]
     [InlineData("""{"handler":"a:b","attempts":-1}""", "attempts (-1) must be 1 to 1000")]
     [InlineData("""{"handler":"a:b","priority":"1"}""", "is not a priority")]

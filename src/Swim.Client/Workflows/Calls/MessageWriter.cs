@@ -2,6 +2,7 @@ using System.Linq.Expressions;
 using System.Text;
 using Google.Protobuf;
 using Swim.Client.Enqueueing;
+using Swim.Client.Handlers.Lookup;
 using Swim.Client.Jobs;
 using Swim.Client.Signals;
 using Swim.Client.Workflows.Replay;
@@ -29,24 +30,27 @@ internal sealed record StepMessage(string Name, string Json, WorkflowMessage Mes
 }
 
 /// <summary>
-/// Converts a workflow method's signals, requests and jobs for other workflows into <c>StepMessage</c>s. An invalid message throws
-/// <c>ArgumentException</c>, which blocks the run.
+/// Converts a workflow method's signals, requests and jobs for other workflows into <c>StepMessage</c>s. A mistake in the code throws
+/// <c>ArgumentException</c>, which blocks the run. A value that may have come from a user throws <see cref="InvalidMessageException"/>.
 /// </summary>
 /// <remarks>The wording of a step's name must never change, because it is stored in journals and compared in a replay.</remarks>
 internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowScheduler scheduler, string @namespace, StepTable steps)
 {
     private const int PayloadBytesMax = 32 << 10;
+    private const string KeyRuleText = "must have 1 to 255 bytes, and no control characters or halves of surrogate pairs.";
 
     public StepMessage Signal(Recipient recipient, string signal, object? payload, Type type, bool isRequest)
     {
         var message = new WorkflowMessage { Signal = signal, IsRequest = isRequest };
         if (recipient.IsKey) message.Key = recipient.Name;
         else message.WorkflowId = recipient.Name;
-        if (recipient.IsKey && Submission.FindKeyError(recipient.Name) is not null)
-            throw new ArgumentException("The recipient's key must have 1 to 255 bytes and no control characters.");
+        if (recipient.IsKey && !IsKey(recipient.Name)) throw new InvalidMessageException(signal, $"The recipient's key {KeyRuleText}");
         if (!recipient.IsKey && !JobRelations.IsId(recipient.Name))
-            throw new ArgumentException(
-                "The recipient's ID must have 32 hexadecimal digits. For a job key, use WorkflowWithKey or Entity.");
+        {
+            throw new InvalidMessageException(
+                signal, "The recipient's ID must have 32 hexadecimal digits. For a job key, use WorkflowWithKey or Entity.");
+        }
+
         if (recipient.Start is { } start) message.Start = StartOfEntity(recipient, start).ToByteString();
         steps.Marks.Add(type);
         var json = steps.Json.Write(payload, type);
@@ -60,13 +64,19 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
         }
 
         if (Encoding.UTF8.GetByteCount(json) > PayloadBytesMax)
-            throw new ArgumentException($"The payload has more than {PayloadBytesMax >> 10} KiB of JSON. Store it, and send its ID.");
+        {
+            throw new InvalidMessageException(
+                signal, $"The payload has more than {PayloadBytesMax >> 10} KiB of JSON. Store it, and send its ID.");
+        }
+
         return new StepMessage($"{(isRequest ? "request" : "signal")} {signal} to {recipient.Name}", json, message);
     }
 
     public StepMessage Enqueue(LambdaExpression call, JobOptions options)
     {
         var (request, method) = Submit(call, options);
+        if (JobDocument.FindTimeError(options, steps.Draft.Time) is { } error && !WasEnqueuedFor(options.At.GetValueOrDefault()))
+            throw new InvalidMessageException(method.Name, error);
         var json = request.InputJson;
         request.InputJson = "";
         return new StepMessage(NameOf(method.Name), json, new WorkflowMessage { Start = request.ToByteString() })
@@ -75,6 +85,33 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
         };
 
         string NameOf(string tool) => options.Key is { } key ? $"enqueue {tool} as {key}" : $"enqueue {tool}";
+    }
+
+    private static bool IsKey(string key) => Submission.FindKeyError(key) is null && Utf16.IsWellFormed(key);
+
+    private static string? FindValueError(JobOptions options) => options switch
+    {
+        { Key: { } key } when !IsKey(key) => $"The job key {KeyRuleText}",
+        { After: { } id } when !JobRelations.IsId(id) => "After must be the ID of a job, which has 32 hexadecimal digits.",
+        _ => JobDocument.FindOptionsError(new JobOptions { Delay = options.Delay, ConcurrencyKey = options.ConcurrencyKey }),
+    };
+
+    // Releases before 0.8 accepted any due time, and their decisions must still replay.
+    private bool WasEnqueuedFor(DateTimeOffset time) => steps.Draft.Stored.Any(command =>
+        command.Kind == DecisionCommand.Types.Kind.Send && command.Json.Contains(JobDocument.TextOf(time), StringComparison.Ordinal));
+
+    private Submission Encode(JobCall call, HandlerBinding handler, JobOptions options)
+    {
+        var name = handler.Task.Name;
+        if (FindValueError(options) is { } error) throw new InvalidMessageException(name, error);
+        try
+        {
+            return JobDocument.Encode(call, handler, options, steps.Json, environment.Handlers.Lookup);
+        }
+        catch (ArgumentException invalid) when (invalid.Message.StartsWith(JobArguments.DescribeTooLarge(name), StringComparison.Ordinal))
+        {
+            throw new InvalidMessageException(name, JobArguments.DescribeTooLarge(name));
+        }
     }
 
     private SubmitWorkflowRequest StartOfEntity(Recipient entity, LambdaExpression start)
@@ -93,7 +130,7 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
             throw new ArgumentException($"A workflow method can reach only its own namespace, '{@namespace}'. Remove Namespace.");
         var call = JobCall.Read(lambda);
         var handler = environment.Find(call.Target, scheduler);
-        var job = JobDocument.Encode(call, handler, options, steps.Json, environment.Handlers.Lookup);
+        var job = Encode(call, handler, options);
         var request = job.Request.ToWire();
         steps.Marks.Add(handler.Marks);
         if (job.Headers is { } headers) HeaderRules.ValidateAndCopy(request.Headers, headers!, handler.Task.Name);

@@ -20,6 +20,12 @@ internal sealed class DecisionDraft(bool isReplay)
 
     public bool IsReplay => isReplay;
 
+    /// <summary>Gets the time of the decision, which is the same in a replay.</summary>
+    public DateTimeOffset Time { get; init; }
+
+    /// <summary>Gets the commands of the decision that is being replayed. A new decision has none.</summary>
+    public IReadOnlyList<DecisionCommand> Stored { get; init; } = [];
+
     public List<Step> Opened { get; } = [];
 
     public List<Step> Cancelled { get; } = [];

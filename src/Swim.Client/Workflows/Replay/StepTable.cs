@@ -13,7 +13,8 @@ namespace Swim.Client.Workflows.Replay;
 /// <summary>
 /// Tracks the open steps of one workflow method instance. It starts calls, delays and waits, records them in the current
 /// <c>DecisionDraft</c>, and completes or cancels them as inputs arrive. Invalid use blocks the run instead of throwing, because a broad
-/// <c>catch</c> in the method would hide an exception.
+/// <c>catch</c> in the method would hide an exception. Only a message with an invalid value fails its task, since no deployment could fix
+/// that value.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "An instance is dropped without running its code, and the source holds no timer.")]
 internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJson json, StepDocumentCache documents, StepWarnings warnings)
@@ -106,6 +107,10 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
                 Message = message.Message,
             };
             return TryOpen(step, null, cancel) ? step.Task : Never<T>();
+        }
+        catch (InvalidMessageException invalid)
+        {
+            return Fail<T>(invalid, location);
         }
         catch (Exception exception) when (EndCommands.FailureOf(exception) is null)
         {
@@ -263,6 +268,17 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
     {
         scheduler.Block(reason);
         return Never<T>();
+    }
+
+    // The message becomes no step, and leaves no trace in the journal, because a replay finds the same values invalid.
+    private Task<T> Fail<T>(InvalidMessageException invalid, SourceLine location)
+    {
+        warnings.OnInvalidMessage(Draft, location, invalid.Message);
+        var failed = Task.FromException<T>(new StepFailedException(0, invalid.Name, SwimErrorCodes.InvalidArgument, invalid.Message));
+
+        // A method is free to ignore a message. Reading the exception marks it as observed.
+        _ = failed.Exception;
+        return failed;
     }
 
     private Task<T> EndAsCancelled<T>()

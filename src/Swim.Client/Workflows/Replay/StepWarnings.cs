@@ -31,6 +31,11 @@ internal sealed partial class StepWarnings(WorkflowInstance run, ILogger log)
         else Discarded(log, Workflow, wait.Name, eventId, wait.Source, reason);
     });
 
+    public void OnInvalidMessage(DecisionDraft draft, SourceLine location, string reason)
+    {
+        if (!draft.IsReplay) Write(() => InvalidMessage(log, Workflow, location, reason));
+    }
+
     public void OnHandlerFailed(DecisionDraft draft, Step wait, Exception reason)
     {
         if (!draft.IsReplay) OnRejected(wait, reason);
@@ -65,6 +70,13 @@ internal sealed partial class StepWarnings(WorkflowInstance run, ILogger log)
         "Run {Workflow} rejected the request '{Name}' with ID {SignalId}, because the handler at {Source} cannot read its payload.")]
     private static partial void RequestUnreadable(
         ILogger log, string workflow, string name, string signalId, SourceLine source, Exception why);
+
+    /// <summary>
+    /// A <see href="docs/guide/workflow-messages.md">message</see> wasn't sent, because a value such as its job key is invalid. Its step
+    /// fails with <c>INVALID_ARGUMENT</c>.
+    /// </summary>
+    [LoggerMessage(2126, LogLevel.Warning, "Run {Workflow} didn't send the message at {Source}. {Reason}")]
+    private static partial void InvalidMessage(ILogger log, string workflow, SourceLine source, string reason);
 
     /// <summary>
     /// A step was skipped because the run was cancelled or timed out. If it must still run, make it a

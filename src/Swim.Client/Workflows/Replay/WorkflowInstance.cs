@@ -218,7 +218,7 @@ internal sealed class WorkflowInstance
         ShareMask();
         var previous = Now;
         Now = DateTimeOffset.FromUnixTimeMilliseconds(timeMs);
-        Steps.Draft = new DecisionDraft(isReplay) { Rejected = rejected };
+        Steps.Draft = new DecisionDraft(isReplay) { Rejected = rejected, Time = Now, Stored = stored?.Commands ?? [] };
         if (Signals.Unfinished is { IsAborted: false } handler && MustAbort(handler.Wait, stored))
         {
             RunMonitored(() => Scheduler.Post(() => Signals.Abort(handler)));

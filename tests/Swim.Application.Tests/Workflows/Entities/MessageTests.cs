@@ -273,9 +273,8 @@ public sealed class MessageTests
         Assert.Contains($"swim explain {recipient}", $"{await cluster.Client.ExplainAsync(run.Id)}", StringComparison.Ordinal);
     }
 
-    [Theory, InlineData("deadline", "Only a request"), InlineData("namespace", "own namespace"), InlineData("id", "32 hexadecimal")]
-    [InlineData("payload", "more than 32 KiB")]
-    public async Task An_invalid_message_blocks_the_run(string problem, string text)
+    [Theory, InlineData("deadline", "Only a request"), InlineData("namespace", "own namespace")]
+    public async Task A_mistake_in_the_code_of_a_message_blocks_the_run(string problem, string text)
     {
         await using var cluster = StartCluster();
 
@@ -283,9 +282,7 @@ public sealed class MessageTests
             wf => problem switch
             {
                 "deadline" => Of(wf).SignalAsync(Deposit, 1, new SendStepOptions { Deadline = wf.Now }),
-                "namespace" => wf.EnqueueAsync<Tools>(t => t.Echo(1), new() { Namespace = "other" }),
-                "id" => wf.Workflow("wallet").SignalAsync(Deposit, 1),
-                _ => Of(wf).SignalAsync(new SwimEvent<string>("text"), new string('x', 40_000)),
+                _ => wf.EnqueueAsync<Tools>(t => t.Echo(1), new() { Namespace = "other" }),
             },
             name: $"invalid {problem}"));
 

@@ -43,7 +43,8 @@ public sealed class RequestScopeTests
         var reply = run.AskAsync(Buy, order);
         await cluster.AdvanceAsync(FromHours(2));
 
-        Assert.Equal(SwimErrorCodes.HandlerFailed, (await Assert.ThrowsAsync<SwimRequestException>(() => reply)).Code);
+        var code = order is "recipient" or "payload" ? SwimErrorCodes.InvalidArgument : SwimErrorCodes.HandlerFailed;
+        Assert.Equal(code, (await Assert.ThrowsAsync<SwimRequestException>(() => reply)).Code);
         Assert.Equal(0, await run.AskAsync(Count));
         Assert.Empty(cluster.Effects().Done);
 
