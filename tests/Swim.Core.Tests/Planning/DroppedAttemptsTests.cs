@@ -90,6 +90,25 @@ public sealed class DroppedAttemptsTests
     }
 
     [Fact]
+    public void Dropping_releases_exactly_the_memory_that_the_cells_were_charged()
+    {
+        var bucket = new Bucket(0);
+        var end = new AttemptEndValue(false, new TaskFailure("CODE", new string('x', 500), true));
+
+        // A payload becomes a template only if two workflows have it.
+        bucket.Merge(CellOf(End(1, end).Key with { Workflow = new WorkflowId(2, 2) }, 1, CellPayloads.Encode(end)));
+        foreach (var attempt in Enumerable.Range(1, 30)) bucket.Merge(End(attempt, end));
+        var cells = bucket.Find(Workflow)!;
+        var savedBefore = cells.TemplateSavedBytes;
+
+        bucket.Merge(Dropped(last: 26, atMs: 9_000));
+
+        Assert.InRange(cells.TemplateSavedBytes, 0, savedBefore - 1);
+        Assert.Equal(cells.TemplateSavedBytes, bucket.Resources.Memory.TemplateSavedBytes);
+        Assert.Equal(MemoryAccount.PerWorkflow + BytesOf(cells) - cells.TemplateSavedBytes, cells.MemoryBytes);
+    }
+
+    [Fact]
     public void Dropped_crashes_still_count_against_the_task()
     {
         var bucket = new Bucket(0);

@@ -409,7 +409,9 @@ internal sealed partial class WorkflowCells
         Version = version;
         if (cell.Key.Kind == CellKind.OutputTail) _extras!.OutputTailBytes -= cell.Payload.Length;
         if (cell.Key.Kind == CellKind.LogPage) LogBytes -= cell.Payload.Length;
+        var savedBefore = TemplateSavedBytes;
         _cells.Remove(_cells.Locate(cell.Key.Kind, cell.Key.Subkey));
+        AccountTemplateSavings(savedBefore);
         Observer?.OnCellChanged(cell.Key);
     }
 
@@ -449,6 +451,11 @@ internal sealed partial class WorkflowCells
     {
         var savedBefore = TemplateSavedBytes;
         _cells.Put(position, cell, mayUseTemplate: Resources.Memory.TemplateSavedBytes < Resources.Shares.TemplateSavingsMax);
+        AccountTemplateSavings(savedBefore);
+    }
+
+    private void AccountTemplateSavings(int savedBefore)
+    {
         if (TemplateSavedBytes == savedBefore || _isRemoved) return;
         ChargeMemory(savedBefore - TemplateSavedBytes);
         Resources.Memory.TemplateSavedBytes += TemplateSavedBytes - savedBefore;
