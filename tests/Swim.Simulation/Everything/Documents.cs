@@ -62,12 +62,14 @@ internal sealed class Documents(Recipe recipe)
         return Of("failing", call) with { Effects = 0 };
     }
 
-    /// <summary>Makes a job for a worker that has a single attempt, and snoozes twice. Its arguments are in its input.</summary>
+    /// <summary>
+    /// Makes a job for a worker that has a single attempt, and snoozes so often that attempts are dropped. Its arguments are in its input.
+    /// </summary>
     public static ExpectedRun Snoozing(string effect)
     {
         var call = Call("t", effect, 100);
         call["tool"] = "sim:delay";
-        ValueOf(call)[SimPool.Snoozes] = 2;
+        ValueOf(call)[SimPool.Snoozes] = 8;
         var input = call["arguments"]!;
         call["arguments"] = Formula.Fields(("ms", "$INPUT.ms"), ("value", "$INPUT.value"));
         return Of("snoozing", call) with { InputOf = Write };
