@@ -72,12 +72,14 @@ internal sealed class StateLoop : IDisposable
     private volatile string? _degradedReason;
     private volatile string? _methodTrouble;
     private volatile string? _heldWork;
+    private volatile string? _minority;
     private volatile string? _overloadReason;
     private volatile bool _awaitsPartner;
     private volatile bool _isClockOff;
     private volatile bool _areTimestampsRejected;
     private volatile bool _isClusterPaused;
     private volatile bool _isDiskFull;
+    private volatile bool _canRaiseLevel;
     private volatile bool _waitsForDisk;
     private volatile Refused? _rejection;
     private volatile BucketSet? _preferredBuckets;
@@ -190,6 +192,9 @@ internal sealed class StateLoop : IDisposable
     /// <summary>True while the disk is full.</summary>
     public bool IsDiskFull => _isDiskFull;
 
+    /// <inheritdoc cref="ReplicaView.CanRaiseLevel"/>
+    public bool CanRaiseLevel => _canRaiseLevel;
+
     /// <summary>Reports that the disk has become full, or accepts writes again.</summary>
     public void OnFullChanged(bool isFull)
     {
@@ -209,6 +214,9 @@ internal sealed class StateLoop : IDisposable
 
     /// <summary>Describes the decisions that have waited for a quorum for several seconds. It is null if there are none.</summary>
     public string? HeldWork => _heldWork;
+
+    /// <inheritdoc cref="HeldWorkHealth.Minority"/>
+    public string? Minority => _minority;
 
     /// <inheritdoc cref="ReplicaView.OverloadReason"/>
     public string? OverloadReason => _overloadReason;
@@ -514,9 +522,10 @@ internal sealed class StateLoop : IDisposable
         _lastTimerTicks = now.Ticks;
         _diskSpace.OnTick(now, _disk!.CheckpointBytes);
         _kernel.OnTimer(now, timer);
+        _canRaiseLevel = _replica.CanRaiseLevel;
         _degradedReason = _replica.DegradedReason;
         _methodTrouble = _replica.Methods.Report;
-        _heldWork = _replica.HeldWork.Report;
+        (_heldWork, _minority) = (_replica.HeldWork.Report, _replica.HeldWork.Minority);
         _overloadReason = _replica.OverloadReason;
         EndTurn(now);
     }

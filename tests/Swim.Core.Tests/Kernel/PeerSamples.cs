@@ -178,6 +178,7 @@ internal static class PeerSamples
         yield return new PushAck(17, 5, 12);
         yield return new ClockAsk(long.MaxValue);
         yield return new ClockTell(-5, 1_700_000_000_000, true) { StepMs = -3_600_000 };
+        yield return new ClockTell(-1, 1_700_000_000_000, true) { AwaitsSurvivors = true };
         yield return new ClockOff(-3_600_000);
         yield return new ClockOff(0) { IsDiskFull = true };
         yield return new ClockAhead(20_000);
@@ -426,6 +427,7 @@ internal static class PeerSamples
         [
             new Shown(View() with { Tasks = [task], Merges = merges, Facts = facts, SubmittedBy = "ada" }) { Page = (0, 2) },
             new Shown(View()) { IsDelta = true },
+            new LogsShown(task with { DroppedAttempts = 30 }, 2, [], 0),
             new Listed([new(place, "name", WorkflowState.Running, 3, 2, 1, 0) { Facts = facts, Details = details }], false, SomeBuckets()),
             new SchedulesListed([new ListedSchedule(place, schedule)], true, SomeBuckets()),
             new ScheduleShown(schedule, AckLevel.K),
