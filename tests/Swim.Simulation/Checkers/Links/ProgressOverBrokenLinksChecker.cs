@@ -1,11 +1,13 @@
 using Swim.Core.Primitives;
+using Swim.Simulation.Nodes;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers.Links;
 
 /// <summary>
 /// Jobs don't wait for a partial failure to heal. A job that a connected member accepted finishes among the connected members, and one that
-/// was submitted to a cut-off node starts there. Use this checker where that failure is the only fault.
+/// was submitted to a cut-off node starts there, or is stored there if it has a job key. Use this checker where that failure is the only
+/// fault.
 /// </summary>
 /// <param name="jobs">The jobs to watch.</param>
 /// <param name="faultAt">When the failure begins.</param>
@@ -32,13 +34,16 @@ internal sealed class ProgressOverBrokenLinksChecker(JobStarts jobs, TimeSpan fa
             _violation ??= Check(cluster, job) is { } problem ? $"at {cluster.Elapsed} {job.Id}, submitted at {job.At}, {problem}" : null;
     }
 
+    private static bool IsHeldForKey(SimNode node, Submission job) =>
+        node.Replica?.Placement is { LacksMajority: true } && Owners.Cells(node, job.Id) is { IsKeyUndecided: true };
+
     private string? Check(Simulator cluster, Submission job)
     {
         var due = job.Acked is null || job.OnlyNode is not null ? job.At + job.Expected.Delay : JobStarts.DueAt(job);
         var waited = cluster.Elapsed - (due > faultAt ? due : faultAt);
         var isOwn = (job.OnlyNode ?? job.AckedBy) is { } node && cutOff.Contains(node);
         var isDone = isOwn || cutOff.Count == cluster.Nodes.Count
-            ? jobs.StartOf(job) is not null
+            ? jobs.StartOf(job) is not null || cutOff.Any(index => IsHeldForKey(cluster.Nodes[index], job))
             : cluster.UpNodes.Any(node => !cutOff.Contains(node.Index) && Owners.State(node, job.Id)?.Outcome.IsTerminal() == true);
         if (isDone) _done.Add(job);
         if (isDone) return null;
