@@ -130,6 +130,18 @@ public sealed class MinorityKeyTests
     }
 
     [Fact]
+    public void The_time_for_which_a_job_is_held_counts_toward_its_delay()
+    {
+        Start(3, cut: [1]);
+        Submit(1, Delayed("a"));
+        _cluster.RunFor(30_000);
+
+        Heal();
+
+        Assert.Equal(["a"], _started);
+    }
+
+    [Fact]
     public void A_held_replacement_supersedes_a_job_that_is_still_waiting()
     {
         Start(3, cut: [1]);

@@ -30,7 +30,7 @@ internal sealed class WaitTaskRunner(
         }
 
         if (failure is not null) controls.FailToStart(scope, failure);
-        else controls.Begin(scope, new WaitTarget(after, Math.Min(WaitTerms.DeadlineMs(arguments, turn.Now.WallMs), DueByMsOf(scope))));
+        else controls.Begin(scope, new WaitTarget(after, Math.Min(WaitTerms.DeadlineMs(arguments, StartMsOf(scope)), DueByMsOf(scope))));
     }
 
     /// <summary>
@@ -61,6 +61,13 @@ internal sealed class WaitTaskRunner(
 
         cache.NewEvents = [];
     }
+
+    // The time for which a job has waited for its key counts toward its delay. A continuation's delay begins when its parent finishes.
+    private long StartMsOf(ValueScope scope) =>
+        scope.Cells is { IsKeyGuarded: true, Generation: 0, Submission.Options.After: null } cells
+            && cells.Definition!.Tasks[scope.Task!.Value].IsInitialDelay
+            ? Math.Min(cells.Created.PhysicalMs, turn.Now.WallMs)
+            : turn.Now.WallMs;
 
     // A debounced job with a maximum delay has a deadline that also ends its initial delay.
     private static long DueByMsOf(ValueScope scope) =>
