@@ -40,7 +40,7 @@ internal sealed class CommandComponents
         var redirector = new RunRedirector(turn, store, _parked);
         Changes = new WorkflowChangeServer(
             turn, writes, Finder, _durabilityWaits, components.DuePlans, components.PlannerRole, quorum, keyHistory,
-            redirector, components.Planner.Holds);
+            redirector, components.Planner.Holds, components.Planner.Keys.Absences);
         Signals = new SignalServer(turn, writes, Finder, _durabilityWaits, quorum, replicator.Acks, _parked, redirector, store.Clock);
         JobKeys = new JobKeyServer(
             turn, store, writes, components.Planner.JobKeys, components.PlannerRole, _durabilityWaits, replicator.WriterCap, keyHistory,
@@ -54,6 +54,9 @@ internal sealed class CommandComponents
         var archiveGate = new ArchiveLoadGate(turn, replicator.ArchiveLoader, keyHistory);
         KeyWaits = new KeyWaitTable(turn, store, components.Planner.Keys, replicator.InitialSync, OnKeyDecided);
         components.Planner.Holds.OnKeyCheckAdvanced = KeyWaits.MarkDue;
+        components.Planner.Keys.TryResolveHeldCall =
+            new HeldCallResolver(store, writes, components.Planner.JobKeys, keyHistory, replicator.ArchiveLoader, components.Planner.Holds)
+                .TryResolve;
         Submissions = new SubmissionServer(turn, store, writes, Finder, _durabilityWaits, Relay)
         {
             WriterCap = replicator.WriterCap,

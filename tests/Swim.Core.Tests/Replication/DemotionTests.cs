@@ -88,7 +88,7 @@ public sealed class DemotionTests
         SubmitDelayed("1h");
         Block();
         Demote(LinkError.NoResponse);
-        Submit(1, "alone", Delayed("2m"));
+        Submit(1, KernelCluster.GeneratedKey(1), Delayed("2m"));
         _cluster.RunFor(1_000);
 
         _cluster.Kill(1);
@@ -107,7 +107,7 @@ public sealed class DemotionTests
         _cluster.RunFor(1_000);
         Block();
         Demote();
-        var own = Submit(1, "own", Delayed("1h"));
+        var own = Submit(1, KernelCluster.GeneratedKey(1), Delayed("1h"));
 
         var reply = _cluster.Ask(1, new CancelCommand("default", shared), withinMs: 60_000);
 

@@ -85,6 +85,7 @@ public sealed class MajorityTests
         var deleted = host.Jobs.Schedule(() => WorkAlone("deleted"), due);
         host.Recurring.AddOrUpdate("report", () => Work("outdated"), Cron.Never());
         host.Recurring.AddOrUpdate("removed", () => Work("removed"), Cron.Daily(due.Hour, due.Minute));
+        Assert.True(host.Jobs.Delete(deleted));
         await cluster.SettleAsync();
 
         await cluster.KillAsync(1);
@@ -94,7 +95,6 @@ public sealed class MajorityTests
         using var connection = host.Storage.GetConnection();
         Assert.Equal("Scheduled", connection.GetJobData(locked).State);
         Assert.Null(connection.GetJobParameter(locked, "Missing"));
-        Assert.True(host.Jobs.Delete(deleted));
         Assert.Equal("Deleted", host.StateOf(deleted));
         Assert.True(host.Jobs.Requeue(requeued));
         host.Recurring.AddOrUpdate("report", () => Work("occurrence"), Cron.Daily(due.Hour, due.Minute));

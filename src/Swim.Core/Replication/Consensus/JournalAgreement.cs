@@ -12,7 +12,8 @@ namespace Swim.Core.Replication;
 /// </summary>
 internal sealed class JournalAgreement
 {
-    // Error: NO_QUORUM (unavailable). Too few owners of a workflow method's run are up.
+    // Error: NO_QUORUM (unavailable). Too few owners of a workflow method's run are up. Or a node has stored a cancellation, but reaches
+    // no majority of the members, which may still run the job.
     // Remedy: [Start the missing nodes](docs/operations/troubleshooting.md#a-workflow-method-waits), and retry.
     /// <summary>The error code with which a run's planner rejects a change while too few of the run's owners are up.</summary>
     public const string NoQuorum = "NO_QUORUM";
