@@ -70,6 +70,7 @@ sweep --scenario isolation,once-mixed,keys --seeds "$(seeds 11 40)" --nodes 5
 sweep --scenario once-rivals,upgrade-auto --seeds "$(seeds 11 30)" --nodes 3
 sweep --scenario links --seeds "$(seeds 1 100)"
 sweep --scenario methods --seeds "$(seeds 1 100)"
+sweep --scenario pair --nodes 2 --seeds "$(seeds 1 30)"
 sweep --scenario entities --seeds "$(seeds 1 60)"
 sweep --scenario followed-chains --seeds "$(seeds 1 20)"
 sweep --scenario messages --seeds "$(seeds 1 60)"

@@ -61,20 +61,25 @@ public sealed class QuorumTests
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
+    [InlineData(0, false)]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    [InlineData(1, true)]
     [Trait("Speed", "Long")]
-    public void After_the_survivor_of_a_stop_has_crashed_neither_goes_on_alone(int restarted)
+    public void After_both_have_ended_only_the_one_that_saw_the_other_stop_continues_alone(int restarted, bool isGraceful)
     {
         var cluster = new MethodCluster(2);
         var orders = cluster.BeginOrders(approvals: 2);
+        cluster.Await(() => cluster.Simulator.Nodes[0].Replica!.ClusterLevel >= ClusterVersion.V7);
         cluster.Stop(1);
         cluster.AssertGoOn(orders);
 
-        cluster.Crash(0);
+        if (isGraceful) cluster.Stop(0);
+        else cluster.Crash(0);
         cluster.Inflict(new RestartFault(restarted));
 
-        cluster.AssertWait(orders);
+        if (restarted == 0) cluster.AssertGoOn(orders);
+        else cluster.AssertWait(orders);
         cluster.AssertEnds();
     }
 

@@ -100,9 +100,8 @@ internal static class MethodsScenario
         ];
     }
 
-    private static ScenarioPlan Plan(Prng prng, int nodes) => PlanFaults(prng, nodes, Aims) with { Checkers = static work => Start(work!) };
-
-    private static IReadOnlyList<IChecker> Start(Workload work)
+    /// <summary>Starts the workers and the clients, and returns the checkers.</summary>
+    public static IReadOnlyList<IChecker> Start(Workload work)
     {
         var prng = work.Cluster.Draw("embedded workers");
         var ledger = prng.Chance(InProcessPerMille) ? StartInProcess(work.Cluster, prng) : StartWorkers(work.Cluster);
@@ -112,6 +111,8 @@ internal static class MethodsScenario
         workload.StartRaces();
         return CheckersOf(work, ledger);
     }
+
+    private static ScenarioPlan Plan(Prng prng, int nodes) => PlanFaults(prng, nodes, Aims) with { Checkers = static work => Start(work!) };
 
     private static MethodLedger StartInProcess(Simulator cluster, Prng prng)
     {

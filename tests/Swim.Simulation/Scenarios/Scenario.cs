@@ -67,6 +67,7 @@ internal sealed record Scenario(string Name, string Summary, Func<Prng, int, Sce
         .. SagaScenarios.All,
         .. ScheduleScenarios.All,
         MethodsScenario.Scenario,
+        PairScenario.Scenario,
         EntitiesScenario.Scenario,
         EntitiesScenario.Followed,
         MessagesScenario.Scenario,

@@ -20,6 +20,8 @@ internal sealed class RepairedPeerTracker(TurnContext turn)
     // The time when `AwaitsPartner` gives up. It is null before the first placement, and in the past if no peer was up then.
     private long? _partnerDeadlineTicks;
 
+    private NodeId? _partnerRepairedBeforeStart;
+
     /// <summary>True once this node has repaired with any member, even a member that has gone since.</summary>
     public bool HasAny { get; private set; }
 
@@ -35,6 +37,12 @@ internal sealed class RepairedPeerTracker(TurnContext turn)
         !HasAny && turn.Now.Ticks < _partnerDeadlineTicks && turn.Placement.Partner is { } partner && !turn.Placement.IsDown(partner);
 
     public bool HasRepairedWith(NodeId peer) => _lastRepairByPeer.ContainsKey(peer);
+
+    /// <summary>
+    /// Returns true if this node has repaired with the peer since it started, or if the peer is its partner and has been shut down since a
+    /// repair before that.
+    /// </summary>
+    public bool HasCopiedWorkOf(NodeId peer) => HasRepairedWith(peer) || peer == _partnerRepairedBeforeStart;
 
     /// <summary>
     /// Returns true if this node has repaired with the peer since a dead member was last removed. Data that only the peer and the removed
@@ -57,6 +65,9 @@ internal sealed class RepairedPeerTracker(TurnContext turn)
 
     /// <summary>Returns the command line that an operator can use to remove the member.</summary>
     public string RemovalCommandFor(NodeId member) => MayRemove(member) ? $"swim remove {member}" : $"swim remove --force {member}";
+
+    /// <summary>Records that this node may act without its partner, which had shut down gracefully after a repair.</summary>
+    public void OnPartnerStillStopped(NodeId partner) => _partnerRepairedBeforeStart = partner;
 
     public void OnRepairCompleted(NodeId peer, ulong ring)
     {

@@ -35,7 +35,7 @@ internal sealed class JournalAgreement
         _turn = turn;
         _repairedPeers = replicator.RepairedPeers;
         _catchUp = new VoterCatchUp(turn, store, replicator.Repairer);
-        _quorums = new QuorumPolicy(turn);
+        _quorums = new QuorumPolicy(turn, store, _catchUp, replicator.Readiness, _repairedPeers);
         _voter = new Voter(turn, store, _catchUp, replicator.Repairer, isComplete);
         var voters = new VoterSelector(turn, _catchUp, replicator.Pusher);
         _voteCollector = new VoteCollector(turn, store, _catchUp, _quorums, _voter, replicator.Repairer, voters);
@@ -83,6 +83,8 @@ internal sealed class JournalAgreement
         _quorums.OnPlacement();
         Checker.OnPlacement();
     }
+
+    public void OnTick() => _quorums.OnTick();
 
     public void OnRepairCompleted(NodeId peer, ulong ring)
     {

@@ -1,4 +1,5 @@
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
 namespace Swim.Core.Replication;
 
@@ -7,15 +8,38 @@ namespace Swim.Core.Replication;
 /// is a majority. In a two-member cluster, one node is enough while its partner, the other member, is shut down gracefully, so that runs
 /// continue during a deployment. See "One of two" in docs/internals/workflow-methods.md.
 /// </summary>
-internal sealed class QuorumPolicy(TurnContext turn)
+/// <remarks>
+/// At most one of the two may act alone, and it must have everything that the other has committed alone.
+/// <list type="number">
+/// <item>A node becomes a candidate when it completes a repair with its partner. That is kept only in memory, and ends when the node
+/// begins to drain. The announcement of a drain doesn't wait for the log, so a stored candidacy could outlive it.</item>
+/// <item>A candidate that sees its partner shut down gets the permission to act alone. Its partner is then no candidate. If both drain at
+/// once, at least one sees its own drain first, and so gets no permission.</item>
+/// <item>The permission is stored in the log (<see cref="VoterRoll.StoppedPartner"/>), and outlasts this node's drain, crash and restart.
+/// The partner can't take advantage of those, because it needs a repair with this node to become a candidate.</item>
+/// <item>The node gives the permission up when its partner opens that repair. The response waits until the log has that change.</item>
+/// <item>A log that is damaged, or older than the partner's latest start, may lack that change. Its permission is void.</item>
+/// </list>
+/// </remarks>
+internal sealed class QuorumPolicy(
+    TurnContext turn, CellStore store, VoterCatchUp catchUp, Readiness readiness, RepairedPeerTracker repairedPeers)
 {
-    // This is set while this node has everything that its partner may have committed alone, and the partner has had no reason to act alone
-    // since.
+    // This is set while this node is a candidate: it has everything that its partner may have committed alone, and the partner has had no
+    // reason to act alone since.
     private NodeId? _repairedPartner;
+    private bool _hasStarted;
 
-    private bool MayActAlone => turn.Placement.Partner is { } partner
-        && _repairedPartner == partner
+    private bool MayActAlone => HasSeenPartnerStop || MayUseStoredPermission;
+
+    private bool HasSeenPartnerStop => _repairedPartner is { } partner && partner == turn.Placement.Partner
         && turn.Placement.WasStopped(partner, turn.Placement.EpochOf(partner));
+
+    private bool HasStoredPermission => store.VoterRoll.StoppedPartner is { } stopped && stopped.Id == turn.Placement.Partner
+        && turn.Placement.EpochOf(stopped.Id) <= stopped.Epoch && turn.Placement.Map.Replicas > 1;
+
+    // After a restart, the search comes first. If the disk is an old copy, it finds a partner that has started again since.
+    private bool MayUseStoredPermission =>
+        HasStoredPermission && turn.Placement.IsDown(store.VoterRoll.StoppedPartner!.Value.Id) && !readiness.IsSearchingForPeers;
 
     public int SizeOf(int bucket) => MayActAlone ? 1 : (turn.Placement.Map.HomeOwners(bucket).Length / 2) + 1;
 
@@ -29,11 +53,25 @@ internal sealed class QuorumPolicy(TurnContext turn)
     public void OnPlacement()
     {
         if (turn.Placement.IsDraining || turn.Placement.Partner != _repairedPartner) _repairedPartner = null;
+        if (!HasStoredPermission || (!_hasStarted && store.IsDamaged)) GiveUpPermission();
+        _hasStarted = true;
+        StorePermission();
+        if (!MayUseStoredPermission) return;
+
+        // The partner has committed nothing that this node lacks, so catching up needs no repair with it.
+        var partner = store.VoterRoll.StoppedPartner!.Value.Id;
+        catchUp.OnRepairCompleted(partner, turn.Placement.Map.Fingerprint);
+        repairedPeers.OnPartnerStillStopped(partner);
     }
+
+    /// <summary>Stores a permission that this node got before the cluster's level rose.</summary>
+    public void OnTick() => StorePermission();
 
     public void OnRepairCompleted(NodeId peer)
     {
-        if (peer == turn.Placement.Partner && !turn.Placement.IsDraining && !turn.Placement.IsDown(peer)) _repairedPartner = peer;
+        if (peer != turn.Placement.Partner || turn.Placement.IsDown(peer)) return;
+        GiveUpPermission();
+        if (!turn.Placement.IsDraining) _repairedPartner = peer;
     }
 
     /// <summary>
@@ -43,6 +81,21 @@ internal sealed class QuorumPolicy(TurnContext turn)
     public void OnRepairOpened(NodeId peer)
     {
         if (peer == _repairedPartner && turn.Placement.IsDown(peer)) _repairedPartner = null;
+        if (peer == store.VoterRoll.StoppedPartner?.Id) GiveUpPermission();
+    }
+
+    // With one owner for each bucket, a partner that is cut off while it drains still commits in its own buckets.
+    private void StorePermission()
+    {
+        if (!HasSeenPartnerStop || HasStoredPermission || !catchUp.IsDone || turn.Placement.Map.Replicas == 1) return;
+        if (!store.System.Level.IsActive(ClusterVersion.V7)) return;
+        var partner = _repairedPartner!.Value;
+        store.SetVoterRoll(store.VoterRoll with { StoppedPartner = (partner, turn.Placement.EpochOf(partner)) });
+    }
+
+    private void GiveUpPermission()
+    {
+        if (store.VoterRoll.StoppedPartner is not null) store.SetVoterRoll(store.VoterRoll with { StoppedPartner = null });
     }
 
     private int CountLiveOwners(int bucket)

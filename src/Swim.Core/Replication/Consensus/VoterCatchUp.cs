@@ -101,9 +101,13 @@ internal sealed class VoterCatchUp(TurnContext turn, CellStore store, Repairer r
             .Except(placement.Map.Members.ToArray().Select(static member => member.Id)).ToList();
         var members = placement.OtherHolders.Except(leavers).Order().Select(id => (id, OwnerCount));
 
-        // The first argument is `HasCaughtUp`. The last is `FormerMembers`, which includes the leaving members that can't vote anymore
-        // because they are off the ring.
-        return new VoterRoll(placement.OtherHolders.Any(), [.. members], [.. placement.LeftMembers.Concat(leavers).Order()]);
+        // The leaving members can't vote anymore, because they are off the ring.
+        return store.VoterRoll with
+        {
+            HasCaughtUp = placement.OtherHolders.Any(),
+            Members = [.. members],
+            FormerMembers = [.. placement.LeftMembers.Concat(leavers).Order()],
+        };
     }
 
     private bool IsAwaited(NodeId member) => turn.Placement.Find(member) is null

@@ -142,9 +142,13 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
     /// <summary>The members that may have voted on workflow method journals. The list is stored in the log, but isn't replicated.</summary>
     public VoterRoll VoterRoll { get; private set; } = VoterRoll.Empty;
 
-    /// <summary>Replaces the list of possible voters. The next log record stores it.</summary>
+    /// <summary>
+    /// Replaces the list of possible voters. The next log record stores it. A change of <see cref="VoterRoll.StoppedPartner"/> is durable
+    /// before any later message leaves this node.
+    /// </summary>
     public void SetVoterRoll(VoterRoll roll)
     {
+        if (roll.StoppedPartner != VoterRoll.StoppedPartner) _record.Require();
         if (!roll.SameAs(VoterRoll)) _record.VoterRoll = VoterRoll = roll;
     }
 

@@ -19,16 +19,22 @@ internal sealed record VoterRoll(bool HasCaughtUp, IReadOnlyList<(NodeId Id, int
 {
     public static readonly VoterRoll Empty = new(false, [], []);
 
-    private const int Fields = 3;
+    private const int FieldsMin = 3;
+    private const int PartnerFields = 2;
 
-    public static VoterRoll Read(ref MessagePackReader reader) => reader.ReadFields(
-        Fields,
-        static (ref from) => new VoterRoll(
-            from.ReadBoolean(), from.ReadPairs(static (ref pair) => (pair.ReadNode(), pair.ReadIndex())), from.ReadList(Packed.ReadNode)));
+    /// <summary>
+    /// The other member of a cluster of two, and the epoch in which it shut down gracefully, while this node has permission to act without
+    /// it. <c>QuorumPolicy</c> has the rules. It is stored from level 7 on.
+    /// </summary>
+    public (NodeId Id, ulong Epoch)? StoppedPartner { get; init; }
+
+    public static VoterRoll Read(ref MessagePackReader reader) => reader.CreatePeekReader().ReadArrayHeader() > FieldsMin
+        ? reader.ReadFields(FieldsMin + 1, static (ref from) => ReadMembers(ref from) with { StoppedPartner = ReadPartner(ref from) })
+        : reader.ReadFields(FieldsMin, ReadMembers);
 
     public void Write(ref MessagePackWriter writer)
     {
-        writer.WriteArrayHeader(Fields);
+        writer.WriteArrayHeader(StoppedPartner is null ? FieldsMin : FieldsMin + 1);
         writer.Write(HasCaughtUp);
         writer.WritePairs(Members, static (ref to, member) =>
         {
@@ -36,8 +42,18 @@ internal sealed record VoterRoll(bool HasCaughtUp, IReadOnlyList<(NodeId Id, int
             to.Write(member.Owners);
         });
         writer.WriteList(FormerMembers, static (ref to, member) => to.Write(member.Value));
+        if (StoppedPartner is not { } partner) return;
+        writer.WriteArrayHeader(PartnerFields);
+        writer.Write(partner.Id.Value);
+        writer.Write(partner.Epoch);
     }
 
-    public bool SameAs(VoterRoll other) =>
-        HasCaughtUp == other.HasCaughtUp && Members.SequenceEqual(other.Members) && FormerMembers.SequenceEqual(other.FormerMembers);
+    public bool SameAs(VoterRoll other) => HasCaughtUp == other.HasCaughtUp && StoppedPartner == other.StoppedPartner
+        && Members.SequenceEqual(other.Members) && FormerMembers.SequenceEqual(other.FormerMembers);
+
+    private static VoterRoll ReadMembers(ref MessagePackReader reader) => new(
+        reader.ReadBoolean(), reader.ReadPairs(static (ref pair) => (pair.ReadNode(), pair.ReadIndex())), reader.ReadList(Packed.ReadNode));
+
+    private static (NodeId, ulong) ReadPartner(ref MessagePackReader reader) =>
+        reader.ReadFields(PartnerFields, static (ref from) => (from.ReadNode(), from.ReadUInt64()));
 }

@@ -50,6 +50,12 @@ internal sealed class LogRecordBuilder
     /// <summary>Returns true if the record writes to, merges into, purges or drops the bucket.</summary>
     public bool Touches(int bucket) => _buckets.Contains(bucket);
 
+    /// <summary>
+    /// Has the record written even if it changes no cell. It then names the system bucket, because recovery reports a damaged record only
+    /// as damage to the buckets that it names.
+    /// </summary>
+    public void Require() => _buckets.Add(Buckets.System);
+
     /// <summary>Adds a local write. Returns true if it is the record's first local write to that bucket.</summary>
     public bool AddLocalWrite(int bucket, Cell cell)
     {
