@@ -185,7 +185,7 @@ public sealed record NodeOptions
 
     /// <summary>
     /// Gets the time that this node waits for a majority of a workflow's owners before it makes an irreversible decision alone, such as
-    /// failing a job or starting a compensation. The default is 5 minutes for a workflow with two owners, and no limit with more owners.
+    /// failing a job or starting a compensation. The default is no limit, except 5 minutes for a failure handler with two owners.
     /// </summary>
     /// <remarks>
     /// Use <see cref="TimeSpan.Zero"/> to never wait, or <see cref="Timeout.InfiniteTimeSpan"/> for no limit. A node that decides alone can

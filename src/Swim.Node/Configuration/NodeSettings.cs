@@ -98,7 +98,8 @@ internal static class NodeSettings
         // Links: [irreversible decision waits for a majority](docs/operations/troubleshooting.md#work-waits-for-a-quorum)
         new("decide-alone-after", "TIME",
             "How long an irreversible decision waits for a majority of the workflow's owners before this node makes it alone. Use 0 to "
-            + "never wait, or 'infinite' for no limit. The same on every node. Default: 5m with two owners, 'infinite' with more.",
+            + "never wait, or 'infinite' for no limit. The same on every node. "
+            + "Default: 'infinite', but 5m for a failure handler with two owners.",
             DecideAloneAfter),
 
         // Links: [raise its language level](docs/operations/upgrading.md#raise-the-language-level)

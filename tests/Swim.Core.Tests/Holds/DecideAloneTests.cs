@@ -15,11 +15,26 @@ public sealed class DecideAloneTests
     private readonly List<string> _started = [];
 
     [Fact]
-    public void The_survivor_of_two_holds_back_only_the_compensation_for_five_minutes()
+    public void The_survivor_of_two_holds_back_only_the_compensation_until_the_other_returns()
     {
         var cluster = Start(nodes: 2);
         cluster.Kill(2);
-        Submit(cluster, FailingOrder, thenMs: 290_000);
+        Submit(cluster, FailingOrder, thenMs: 400_000);
+        Assert.Equal(["charge", "ship"], _started);
+
+        cluster.Reboot(2);
+        cluster.RunFor(15_000);
+
+        Assert.Equal(3, _started.Count);
+        Assert.Empty(cluster.Notices.OfType<DecidedAlone>());
+    }
+
+    [Fact]
+    public void The_setting_limits_the_wait_of_the_survivor_of_two()
+    {
+        var cluster = Start(nodes: 2, TimeSpan.FromSeconds(30));
+        cluster.Kill(2);
+        Submit(cluster, FailingOrder, thenMs: 20_000);
         Assert.Equal(["charge", "ship"], _started);
 
         cluster.RunFor(15_000);
@@ -29,7 +44,7 @@ public sealed class DecideAloneTests
     }
 
     [Fact]
-    public void The_survivor_of_two_holds_back_a_failure_handler_but_not_a_finally_task()
+    public void The_survivor_of_two_holds_back_a_failure_handler_for_five_minutes_but_not_a_finally_task()
     {
         var cluster = Start(nodes: 2);
         cluster.Kill(2);

@@ -96,7 +96,12 @@ internal sealed class FinalAnswersStayChecker(Workload work) : IChecker
         var evidence = work.Cluster.Evidence;
         var rollbacks = evidence.Writes.Of(run).Where(static write => write.Kind == CellKind.RollbackBegun
             || write.Cell.Key is { Kind: CellKind.PhaseEntered, Subkey.B: (ulong)WorkflowPhase.RollingBack }).ToList();
-        return rollbacks.Count > 0 && rollbacks.TrueForAll(evidence.Quorums.WasAlone) && evidence.Quorums.Covers(run);
+
+        // With two owners, only the first compensation waits, and not even that after the other owner has shut down gracefully.
+        var hasCompensatedWithoutQuorum = rollbacks.Exists(static write => write.Kind == CellKind.RollbackBegun)
+            && !rollbacks.Exists(static write => write.HadQuorumOfOne);
+        return rollbacks.Count > 0 && rollbacks.TrueForAll(evidence.Quorums.WasAlone)
+            && (evidence.Quorums.Covers(run) || (hasCompensatedWithoutQuorum && evidence.Quorums.Covers(run, ownersMin: 2)));
     }
 
     // The same cancelled tasks make a workflow CANCELLED after a cancel, and FAILED if it is retried and then times out. Likewise, a

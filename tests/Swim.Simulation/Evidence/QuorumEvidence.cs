@@ -47,16 +47,16 @@ internal sealed class QuorumEvidence(Simulator cluster, WriteHistory writes, Dis
         _cuts.GetValueOrDefault((Math.Max(one, other), Math.Min(one, other)))?.Exists(cut => cut.From <= from && to < cut.To) == true;
 
     /// <summary>
-    /// True if the run and its rivals always had three or more owners in one cluster, no disk with one of their writes was lost, and
-    /// none of their owners was removed by force.
+    /// True if the run and its rivals always had at least <paramref name="ownersMin"/> owners in one cluster, no disk with one of their
+    /// writes was lost, and none of their owners was removed by force.
     /// </summary>
-    public bool Covers(WorkflowId run)
+    public bool Covers(WorkflowId run, int ownersMin = OwnersMin)
     {
         var all = writes.OfRun(run).ToList();
         var wereTwoClusters = cluster.Faults.OfType<SeedsFault>().Any()
             && all.Exists(write => !write.Owners.Intersect(all[0].Owners).Any());
         return !wereTwoClusters && all.TrueForAll(write =>
-            write is { Owners.Count: >= OwnersMin, LostDisks.Count: 0 }
+            write.Owners.Count >= ownersMin && write.LostDisks.Count == 0
             && !write.Owners.Append(write.Node).Any(node => _removed.Contains(node) || cluster.Removed.Contains(node)));
     }
 
