@@ -64,7 +64,8 @@ fault_partition_majority() {
   DETECT_MS="$(all_see n3 dead n0 n1 n2)"
   all_see n4 dead n0 n1 n2 >/dev/null
   for name in n0 n1 n2; do all_see "$name" dead n3 n4 >/dev/null; done
-  waiting="$(store n3 "$WORK/asked.yaml")"
+  # With a key, it would wait for a majority because of that key, before it asks any voter.
+  waiting="$(until_holds "n3 accepts a workflow" swim submit "$WORK/asked.yaml" --server "${NODE_GRPC[n3]}")"
   going="$(store n0 "$WORK/asked.yaml")"
   # Voters of a changed cluster may first wait for a lease, 10 s.
   succeeds n0 "$going" >&2 || { say "the larger side waits: $(swim explain "$going" --server "${NODE_GRPC[n0]}")"; return 1; }

@@ -30,6 +30,23 @@ each_accepts_work() {
   for name in "$@"; do until_holds "$name accepts a workflow" has_acks_of "$name" "$(acks_of "$name")"; done
 }
 
+# has_run_new_work NODE FOLDER: whether a workflow without a key that the node has accepted has run. If none has, it submits another,
+# because one that the node accepted before it noticed the cut may wait for a majority.
+has_run_new_work() {
+  [[ -d $2/$1 ]] && return
+  echo "tasks: [$(folder_task "$2/$1" 'timeout_ms: 60000')]" >"$2/$1.yaml"
+  swim submit "$2/$1.yaml" --server "${NODE_GRPC[$1]}" --timeout 10s >/dev/null 2>&1 || true
+  sleep 1
+  [[ -d $2/$1 ]]
+}
+
+# each_runs_new_work NODE...: the load can't show this without a majority, because its workflows have keys, and so are only stored.
+each_runs_new_work() {
+  local name folder
+  folder="$(mktemp -d -p "$WORK")"
+  for name in "$@"; do until_holds "the side of $name runs a new workflow" has_run_new_work "$name" "$folder"; done
+}
+
 means_partition_three_way() { has_firewall; }
 prepare_partition_three_way() { network_up; }
 
@@ -42,7 +59,8 @@ fault_partition_three_way() {
   all_see n2,n3 dead n0 n1 >/dev/null
   all_see n0,n1 dead n2 n3 >/dev/null
   each_accepts_work n0 n2 n4
-  work_goes_on
+  each_runs_new_work n0 n2 n4
+  load_goes_on
   end_cut "${NODES[@]}"
 }
 
