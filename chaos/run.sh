@@ -34,7 +34,8 @@ done
 
 readonly CHAOS="$ROOT/chaos/Swim.Chaos/bin/Release/net10.0/swim-chaos.dll"
 readonly PLAIN=(kill kill-loop restart-all pause power-loss disk-full disk-short partition-symmetric partition-majority payments
-  pods pods-application pods-ephemeral pods-ephemeral-node pods-replaced shop-pair methods methods-pods versions entities transfers)
+  pods pods-application pods-ephemeral pods-ephemeral-node pods-replaced shop-pair methods methods-pods versions entities transfers
+  isolation isolation-decide-alone)
 readonly CUTS=(partition-three-way partition-one-way partition-bridged partition-flapping)
 readonly MIXED=("${CUTS[@]}" loss-5 loss-20 loss-50 delay thin-link clock-jump clock-drift slow-node fsync-fails fsync-slow
   fsync-hangs join-20 clone retry-storm centre)
@@ -148,7 +149,7 @@ run_scenario() {
   mkdir "$WORK/sink"
   touch "$WORK"/{history,faults,sightings,proof}
   RANDOM=$SEED
-  if [[ $SCENARIO == @(shop-pair|shop-overload|methods|methods-pods|versions|entities|upgrade-entities|transfers|scale|polyglot) ]]; then
+  if declare -F "run_${SCENARIO//-/_}" >/dev/null; then
     say "$SCENARIO: --seed $SEED"
     around run
     return

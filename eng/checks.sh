@@ -68,7 +68,7 @@ chaos_group_of() {
     # kill-loop kills one node, two and all of them, as kill and restart-all do; payments cuts the network as partition-symmetric does.
     kill-loop | payments) echo always ;;
     pause | power-loss | disk-full | partition-three-way | delay | pods | pods-ephemeral-node | shop-pair | methods | versions) echo chaos ;;
-    pods-replaced) echo chaos ;;
+    pods-replaced | isolation | isolation-decide-alone) echo chaos ;;
     *) echo release ;;
   esac
 }
@@ -118,7 +118,8 @@ define_checks() {
   for name in $scenarios; do
     define_check "$(chaos_group_of "$name")" "$name" chaos/run.sh "$name" --seconds 2
     # The short forms of these scenarios leave out whole cases; those of the others only have fewer rounds.
-    if [[ $name == @(partition-majority|pods|pods-ephemeral|methods|entities|transfers) ]]; then group=release; else group=experiment; fi
+    group=experiment
+    if [[ $name == @(partition-majority|pods|pods-ephemeral|methods|entities|transfers|isolation) ]]; then group=release; fi
     define_check "$group" "full-$name" chaos/run.sh "$name"
   done
 

@@ -17,6 +17,7 @@ using Swim.Client;
 //   node --FLAG VALUE...                     an application with an embedded node, which runs account entities
 //   deposits SERVERS FOLDER ACCOUNTS WAVES WAVE_SIZE SECONDS    sends deposits to those entities, and then checks their statements
 //   transfers SERVERS FOLDER WALLETS WAVES WAVE_SIZE SEED SECONDS    starts transfers between entities, and then checks the balances
+//   isolation SERVERS LEDGER FOLDER wait|decide-alone NOTICE_S OBSERVE_S SECONDS    enqueues jobs around a partition, and counts starts
 //   contests SERVERS FOLDER TASKS KEYS SECONDS    submits at-most-once tasks and contested keys, and then checks what ran
 //   switch TAP,... SEED MIN_MS MAX_MS PERCENT    delays frames between these devices, and sends so many twice
 //   watch SERVERS                            prints what the nodes notice of each other
@@ -88,6 +89,16 @@ switch (args)
     case ["transfers", var servers, var folder, var wallets, var waves, var waveSize, var seed, var seconds]:
         using (var tellers = new Tellers(Servers(servers), folder, TimeSpan.FromSeconds(Number(seconds))))
             return await tellers.RunAsync(Number(wallets), Number(waves), Number(waveSize), Number(seed)) ? 0 : 1;
+    case ["isolation", var servers, var ledger, var folder, var choice, var notice, var observation, var seconds]:
+        var timeout = TimeSpan.FromSeconds(Number(seconds));
+        var instances = Servers(servers).Select((server, index) => new Instance($"n{index}", server, timeout)).ToList();
+        await new Isolation(instances, new Ledger(ledger), folder, TimeSpan.FromSeconds(Number(notice)), timeout)
+        {
+            DecidesAlone = choice == "decide-alone",
+            Observation = TimeSpan.FromSeconds(Number(observation)),
+        }.RunAsync();
+        foreach (var instance in instances) await instance.DisposeAsync();
+        return 0;
     case ["contests", var servers, var folder, var tasks, var keys, var seconds]:
         using (var contests = new Contests(Servers(servers), folder, TimeSpan.FromSeconds(Number(seconds))))
             return await contests.RunAsync(Number(tasks), Number(keys)) ? 0 : 1;

@@ -9,7 +9,10 @@ using Swim.Node;
 
 namespace Swim.Chaos;
 
-/// <summary>An application with an embedded node, which runs the version of the accounts that <c>ACCOUNT_VERSION</c> names.</summary>
+/// <summary>
+/// An application with an embedded node. It runs the version of the accounts that <c>ACCOUNT_VERSION</c> names, and also
+/// <see cref="Errands"/> if those have a ledger.
+/// </summary>
 internal sealed class Branch
 {
     /// <summary>Takes flags and reports readiness as <c>swim node</c> does, so that the same scripts can start and stop it.</summary>
@@ -27,6 +30,7 @@ internal sealed class Branch
             swim.AddWorkflows<NewAccount>().AddWorkflows<NewWallet>().AddTasks<Branch>();
         else
             swim.AddWorkflows<OldAccount>().AddWorkflows<OldWallet>();
+        if (builder.Configuration[Errands.LedgerVariable] is not null) swim.AddTasks<Errands>();
         using var host = builder.Build();
         await host.StartAsync().ConfigureAwait(false);
         Console.WriteLine($"ready grpc={host.Services.GetRequiredService<IOptions<SwimClientOptions>>().Value.Servers[0]}");
