@@ -23,8 +23,11 @@ internal sealed class Isolation(IReadOnlyList<Instance> instances, Ledger ledger
     private const int Samples = 12;
     private const int FewSamples = 3;
 
-    // The stored jobs are enqueued this long before the partition is expected to begin, and become due over the same time.
-    private static readonly TimeSpan Lead = TimeSpan.FromSeconds(3);
+    // The stored jobs become due over this time.
+    private static readonly TimeSpan Spread = TimeSpan.FromSeconds(3);
+
+    // A job is acknowledged when two instances have it. The third gets it within this time. The script needs as long to cut.
+    private static readonly TimeSpan ReactionTime = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     private readonly string _prefix = $"{Path.GetFileName(folder)}_";
@@ -48,8 +51,7 @@ internal sealed class Isolation(IReadOnlyList<Instance> instances, Ledger ledger
     public async Task RunAsync()
     {
         await PrepareClusterAsync();
-        var due = DateTimeOffset.UtcNow + Lead + notice;
-        var doomed = await StoreJobsAsync(due);
+        var (due, doomed) = await StoreJobsInTimeAsync();
         await SignalAsync("prepared");
         await WaitAsync("the partition begins", () => File.Exists(Path.Combine(folder, "cut")));
         var from = DateTimeOffset.UtcNow + notice;
@@ -58,7 +60,7 @@ internal sealed class Isolation(IReadOnlyList<Instance> instances, Ledger ledger
         await Task.WhenAll(CancelOnMinorityAsync(doomed[^1]), EnqueueOnBothSidesAsync());
         var wrongAnswers = await CountWrongAnswersAsync();
         await WaitForBothSidesAsync(from);
-        await WaitAsync("all stored jobs are due", () => DateTimeOffset.UtcNow > due + Lead);
+        await WaitAsync("all stored jobs are due", () => DateTimeOffset.UtcNow > due + Spread);
         await Task.Delay(Observation);
         var check = new IsolationCheck(Minority.Name, from, DateTimeOffset.UtcNow, _cancelledAt);
         await SignalAsync("observed");
@@ -98,24 +100,35 @@ internal sealed class Isolation(IReadOnlyList<Instance> instances, Ledger ledger
         }));
     }
 
-    // Returns the jobs that are to be cancelled. Half of them have keys. The last is due last, and has none.
-    private async Task<(Errand Errand, JobInfo Job)[]> StoreJobsAsync(DateTimeOffset due)
+    // Jobs that are due before the isolated instance must have noticed show nothing. So a slow machine stores more, with a later time.
+    private async Task<(DateTimeOffset Due, (Errand Errand, JobInfo Job)[] Doomed)> StoreJobsInTimeAsync()
     {
-        var stored = EachAsync(Samples, number => EnqueueAsync(InstanceOf(number), NewErrand(ErrandKind.Stored, $"{number}"), At(number)));
-        var limited =
-            EachAsync(Samples, number => EnqueueAsync(InstanceOf(number), NewErrand(ErrandKind.Limited, $"{number}"), At(number)));
+        for (var (round, lead) = (0, Spread); lead < timeout; round++, lead *= 2)
+        {
+            var due = DateTimeOffset.UtcNow + lead + notice;
+            var doomed = await StoreJobsAsync(round, due);
+            await Task.Delay(ReactionTime);
+            if (DateTimeOffset.UtcNow + ReactionTime + notice <= due) return (due, doomed);
+        }
+
+        throw new TimeoutException("the jobs couldn't be stored before they were due");
+    }
+
+    // Returns the jobs that are to be cancelled. Half of them have keys. The last is due last, and has none.
+    private async Task<(Errand Errand, JobInfo Job)[]> StoreJobsAsync(int round, DateTimeOffset due)
+    {
         var doomed = Task.WhenAll(Enumerable.Range(0, Samples).Select(async number =>
         {
-            var errand = NewErrand(ErrandKind.Cancelled, $"{number}");
+            var errand = NewErrand(ErrandKind.Cancelled, $"{round}-{number}");
             return (errand, await InstanceOf(number).EnqueueAsync(errand, At(number) with { Key = number % 2 == 0 ? errand.Name : null }));
         }));
-        await Task.WhenAll(stored, limited, doomed);
-
-        // A job is acknowledged when two instances have it, and the third gets it a little later.
-        await Task.Delay(Lead / 3);
+        await Task.WhenAll(StoreAsync(ErrandKind.Stored), StoreAsync(ErrandKind.Limited), doomed);
         return await doomed;
 
-        JobOptions At(int number) => new() { At = due + (Lead * number / Samples) };
+        Task StoreAsync(ErrandKind kind) =>
+            EachAsync(Samples, number => EnqueueAsync(InstanceOf(number), NewErrand(kind, $"{round}-{number}"), At(number)));
+
+        JobOptions At(int number) => new() { At = due + (Spread * number / Samples) };
     }
 
     // A job that has already run can't be cancelled by its key. The script requires that some cancellations came in time.
