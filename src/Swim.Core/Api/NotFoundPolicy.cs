@@ -47,7 +47,7 @@ internal sealed class NotFoundPolicy(TurnContext turn, RepairedPeerTracker repai
     {
         var placement = turn.Placement;
         var wasStopped = placement.WasStopped(owner, placement.EpochOf(owner));
-        if (owner == placement.Partner) return hasOwnerAnswered && repairedPeers.HasRepairedWith(owner) && (wasStopped || !mustBeCertain);
+        if (owner == placement.Partner) return hasOwnerAnswered && repairedPeers.HasCopiedWorkOf(owner) && (wasStopped || !mustBeCertain);
         return repairedPeers.HasAny && (placement.IsReplaced(owner) || (hasOwnerAnswered && wasStopped));
     }
 

@@ -223,6 +223,7 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         components.Planner.Waiting.OnTick();
         components.Planner.Holds.OnTick();
         components.Inbox.OnTick();
+        components.Agreement.OnTick();
         components.Commands.OnTick();
         if (_replicator.Readiness.IsReady) components.MemberRemover.OnTick();
         components.Runs.OnTick(_turn.Now);

@@ -169,6 +169,34 @@ public sealed class StoppedPartnerTests
         Assert.False(ActsAlone(1));
     }
 
+    [Fact]
+    public void A_permission_is_stored_when_the_level_rises()
+    {
+        Stop(2);
+        RaiseLevel();
+        Stop(1);
+
+        Start(1);
+
+        Assert.True(ActsAlone(1));
+    }
+
+    [Fact]
+    public void The_remaining_member_answers_lookups_after_a_restart_but_needs_force_to_remove_its_partner()
+    {
+        RaiseLevel();
+        Stop(2);
+        Stop(1);
+
+        Start(1);
+
+        Assert.Equal("KEY_NOT_FOUND", CodeOf(new FindCommand("default", "unknown")));
+        Assert.Equal("SCHEDULE_NOT_FOUND", CodeOf(new ScheduleCommand("default", "unknown", ScheduleAction.Get)));
+        Assert.Equal("NO_MAJORITY", CodeOf(new RemoveMemberCommand(new NodeId(2), Force: false)));
+
+        string CodeOf(Command command) => Assert.IsType<Refused>(_cluster.Ask(1, command)).Code;
+    }
+
     private void RaiseLevel()
     {
         Assert.IsType<LevelAccepted>(_cluster.Ask(1, new RaiseLevelCommand(ClusterVersion.V7)));
