@@ -67,4 +67,10 @@ internal enum MessageType : byte
     TermVotes = 68,
     CheckRequests = 69,
     CheckAnswers = 70,
+    LimitCountsAsk = 80,
+    LimitCountsTell = 81,
+    LimitFarewell = 82,
+    LimitFarewellAck = 83,
+    PermitQuery = 84,
+    PermitsEnded = 85,
 }

@@ -14,7 +14,7 @@ namespace Swim.Node.Hosting;
 /// <item>Announce that this node is leaving, so that it owns no buckets and gets no new tasks.</item>
 /// <item>Wait until another member knows that, the new owners have all its data, and no tasks are running.</item>
 /// <item>Stay after all if leaving would strand work with <c>consistency: majority</c>, unless forced to leave or shutting down.</item>
-/// <item>Tell the members that this node has left.</item>
+/// <item>Hand over the counts of limits, and tell the members that this node has left.</item>
 /// <item>Stop the node.</item>
 /// </list>
 /// </remarks>
@@ -97,7 +97,9 @@ internal sealed class LeaveCoordinator(
 
         // A node that hasn't joined has no data to hand over.
         if (membership.IsReady && !HasLeft) await HandOverAsync(time, cancel).ConfigureAwait(false);
-        if (!HasLeft) membership.Leave();
+        
+        // If the time is up during the handover of limits, `HasLeft` is already true. A second announcement is ignored.
+        membership.Leave();
         if (!HasLeft && !membership.Members.Members.Values.Any(KeepsData)) await LogLostJobsAsync().ConfigureAwait(false);
         await Task.Delay(ResponseTime, CancellationToken.None).ConfigureAwait(false);
         await searchTime.CancelAsync().ConfigureAwait(false);
@@ -213,6 +215,7 @@ internal sealed class LeaveCoordinator(
 
         if (stranded is { IsEmpty: false }) log.StrandsWork(stranded.Describe());
         else if (stranded is { IsComplete: false }) log.LeavesUnchecked();
+        await state.HandOverLimitsAsync().ConfigureAwait(false);
         membership.Leave();
         return true;
     }

@@ -256,6 +256,7 @@ public sealed class NodeHost : IAsyncDisposable
     private Task ReleaseAsync() => (_shutdown ??= new ShutdownSequence(_log?.Faults)
         .Close("the watchdog", _watchdog)
         .Await("Stopping the pools", () => _pools.DisposeAsync().AsTask())
+        .Await("Handing over the limits", () => _stopState == Stopped && !CountsAsCrash ? _state?.HandOverLimitsAsync() : null)
         .Await("Ending the open calls", _stopping.CancelAsync)
         .Run("Saying farewell", () => (CountsAsCrash ? null : _membership)?.AnnounceStop())
         .Close("the state loop", _state)

@@ -12,6 +12,8 @@ namespace Swim.Simulation.Nodes;
 internal sealed class SimProcess
 {
     private static readonly TimeSpan LeavePollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan FarewellPollInterval = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan FarewellWaitMax = TimeSpan.FromSeconds(1);
     private readonly SimDisk _disk;
     private readonly NodeClock _clock;
 
@@ -77,9 +79,28 @@ internal sealed class SimProcess
                 return;
             }
 
-            Membership.Leave();
-            onLeft();
+            HandOverLimits(world, node, () =>
+            {
+                Membership.Leave();
+                onLeft();
+            });
         }));
+    }
+
+    /// <summary>
+    /// Hands over the counts of limits, as a real node does before it stops or leaves. <paramref name="then"/> is called when the other
+    /// members have them, or after a second.
+    /// </summary>
+    public void HandOverLimits(SimWorld world, int node, Action then)
+    {
+        var latestTicks = world.Timeline.Ticks + FarewellWaitMax.Ticks;
+        Poll();
+
+        void Poll()
+        {
+            if (State.Replica.HandOverLimits() || world.Timeline.Ticks >= latestTicks) then();
+            else world.Timeline.After(FarewellPollInterval, new SimEvent(EventKind.StateTimer, node, Life, default, Poll));
+        }
     }
 
     /// <summary>Ends the process immediately, without notifying other nodes.</summary>

@@ -15,11 +15,13 @@ internal sealed record DeployFault(int Node, TimeSpan Drain) : Fault
         if (cluster.Nodes[Node] is not { Serves: true, IsLeaving: false, Process: { } process } node) return;
         process.State.Stop();
         process.Membership.AnnounceDraining();
-        cluster.Timeline.After(Drain, new SimEvent(EventKind.Fault, Node, process.Life, default, () =>
+        cluster.Timeline.After(Drain, new SimEvent(EventKind.Fault, Node, process.Life, default, HandOver));
+
+        void HandOver() => process.HandOverLimits(cluster.World, Node, () =>
         {
             process.Membership.Stop();
             node.Crash(losesPower: false);
             cluster.StartNode(Node, Down);
-        }));
+        });
     }
 }

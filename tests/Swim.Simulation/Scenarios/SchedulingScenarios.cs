@@ -16,6 +16,7 @@ internal static class SchedulingScenarios
         new("priorities", "three times more work than slots, with all priorities and two fairness keys", Priorities),
         new("preempt", "urgent tasks come while long ones have all slots", Preempt),
         new("limits", "concurrency keys, a rate and max_concurrency, while nodes crash", Limits),
+        .. HandoverScenarios.All,
         new("scheduling", "priorities, preemption, limits and stealing at once, under every fault", Mixed),
     ];
 

@@ -28,6 +28,7 @@ internal sealed class ReadyTaskPipeline
     private readonly ClusterPause _pause;
     private readonly BacklogAdvertiser _advertiser;
     private readonly PreemptionRequester _preemptions;
+    private readonly StalePermitFinder _stalePermits;
     private IReadOnlyList<PoolPause> _seenPauses = [];
     private long _seenOffersVersion;
 
@@ -53,6 +54,8 @@ internal sealed class ReadyTaskPipeline
         Declared = new DeclaredLimitTable(turn);
         LimitGate = new LimitGate(turn, store, Declared);
         LimitOwner = new LimitOwner(turn);
+        LimitHandover = new LimitHandover(turn, store, LimitOwner, LimitGate);
+        _stalePermits = new StalePermitFinder(turn, store, LimitOwner, LimitGate);
         Queue = new ReadyQueue(turn, store, Offers);
         _advertiser = new BacklogAdvertiser(turn, Offers, Queue.Tasks);
         _preemptions = new PreemptionRequester(turn, Queue.Tasks, _advertiser);
@@ -78,6 +81,8 @@ internal sealed class ReadyTaskPipeline
     /// The limits that this node enforces for all planners. <c>LimitGate</c> is this planner's side of the same protocol.
     /// </summary>
     public LimitOwner LimitOwner { get; }
+
+    public LimitHandover LimitHandover { get; }
 
     public ReadyQueue Queue { get; }
 
@@ -151,6 +156,15 @@ internal sealed class ReadyTaskPipeline
                 LimitGate.OnAnswers(from, answers);
                 LimitOwner.OnAnswers(from, answers);
                 break;
+            case PermitQuery query:
+                _stalePermits.OnQuery(query);
+                break;
+            case PermitsEnded ended:
+                LimitOwner.OnEnded(ended.Permits);
+                break;
+            case LimitCountsAsk or LimitCountsTell or LimitFarewell or LimitFarewellAck:
+                LimitHandover.OnMessage(from, message);
+                break;
             case WorkerCatalog catalog:
                 Offers.OnCatalog(from, catalog);
                 _turn.Send(from, new WorkerCatalogAck(_turn.Placement.Epoch, catalog.Epoch, catalog.Version));
@@ -208,6 +222,7 @@ internal sealed class ReadyTaskPipeline
         Breakers.OnTick();
         LimitGate.OnTick();
         LimitOwner.OnTick();
+        LimitHandover.OnTick();
         Credits.OnTick();
         _preemptions.OnTick();
         Unserved.OnTick();
@@ -222,6 +237,8 @@ internal sealed class ReadyTaskPipeline
         _preemptions.Flush();
         LimitGate.Flush();
         LimitOwner.Flush();
+        LimitHandover.Flush();
+        _stalePermits.Flush();
         if (_advertiser.NeedsTimer) WakeSoon();
         if (Timers.NextTicks < _turn.Now.After(TimerLookahead)) WakeAt(Timers.NextTicks);
     }

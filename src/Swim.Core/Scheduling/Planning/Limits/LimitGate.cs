@@ -39,7 +39,8 @@ namespace Swim.Core.Scheduling;
 /// share, or during a reservation, which has a time limit. So tasks can't deadlock.</item>
 /// <item>A task that waits for a rate limit holds no concurrency permit, unless one of its limits cancels tasks.</item>
 /// <item>An attempt starts only in the first half of its permit's lease, which leaves the owner time to learn of the start.</item>
-/// <item>A new owner grants nothing for one lease, and learns the current holders meanwhile (<c>LimitOwnerLease</c>).</item>
+/// <item>A new owner grants nothing until it has the other nodes' counts (<c>LimitHandover</c>), or until one lease has passed, in which it
+/// learns the current holders (<c>LimitOwnerLease</c>).</item>
 /// <item>Permits aren't replicated, so during a partition each side enforces the limit separately.</item>
 /// </list>
 /// </remarks>
@@ -94,6 +95,11 @@ internal sealed class LimitGate(TurnContext turn, CellStore store, DeclaredLimit
 
     /// <summary>The number of tasks that are waiting for limits or holding them.</summary>
     public int Count => _requests.Count + _trials.Tasks.Count;
+
+    /// <summary>The permits of limits, and those of trials.</summary>
+    public IEnumerable<PermitTable> PermitTables => [_permits, _trials.Permits];
+
+    public PermitTable PermitTableOf(LimitKey key) => key.Namespace == TrialGate.Namespace ? _trials.Permits : _permits;
 
     /// <summary>
     /// Returns true if the attempt may wait for a slot. Otherwise, <see cref="TakeChanged"/> returns its task once it may.

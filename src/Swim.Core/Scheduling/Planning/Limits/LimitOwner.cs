@@ -13,7 +13,7 @@ namespace Swim.Core.Scheduling;
 /// start. If that period is long, the start moves from its lease to the <c>RateStartLedger</c>, which is stored and copied.
 /// <c>LimitGate</c> describes the protocol. Design: docs/internals/execution.md.
 /// </summary>
-internal sealed class LimitOwner(TurnContext turn)
+internal sealed partial class LimitOwner(TurnContext turn)
 {
     private static readonly TimeSpan IdleExpiry = TimeSpan.FromMinutes(10);
 
@@ -21,7 +21,6 @@ internal sealed class LimitOwner(TurnContext turn)
     private readonly KeyedQueue<PermitLease, OwnedLimit> _waiting = new(turn.Settings.Aging, static limit => limit.Key.ToString());
     private readonly PriorityQueue<StrongBox<PermitLease?>, long> _expiries = new();
     private readonly Dictionary<LimitKey, AdaptiveLimit> _adaptiveLimits = [];
-    private readonly LimitOwnerLease _ownerLease = new(turn);
     private readonly HashSet<OwnedLimit> _changed = [];
 
     // The limits that have waiting requests, but for which this node is too new an owner to grant permits. They are checked on each tick.
@@ -30,6 +29,8 @@ internal sealed class LimitOwner(TurnContext turn)
     private readonly RateStartLedger _starts = new();
     private readonly List<(NodeId To, PermitAnswer Answer)> _confirmedStarts = [];
     private long _nextExpiryScanTicks;
+
+    public LimitOwnerLease Lease { get; } = new(turn);
 
     /// <summary>The earliest time at which a rate limit with waiting tasks has capacity again.</summary>
     public long NextRateTicks => _limits.Values.Where(static limit => limit.Leases.Count > limit.Holders.Count)
@@ -50,6 +51,7 @@ internal sealed class LimitOwner(TurnContext turn)
         foreach (var request in requests.Asks)
         {
             if (TryRecordStart(planner, request, requests.SentTicks)) continue;
+            if (request.Step == PermitStep.Release) RemoveInherited(request.Id, planner);
             if (LeaseOf(planner, request) is { } lease) Renew(lease, request, requests.SentTicks);
         }
     }
@@ -77,6 +79,7 @@ internal sealed class LimitOwner(TurnContext turn)
     {
         _waiting.Age(turn.Now.WallMs);
         Copier.OnTick();
+        ExpireInherited();
         _changed.UnionWith(_awaitingOwnership);
         _awaitingOwnership.Clear();
         if (_adaptiveLimits.Count == 0 || turn.Now.Ticks < _nextExpiryScanTicks) return;
@@ -104,6 +107,19 @@ internal sealed class LimitOwner(TurnContext turn)
         _pendingReplies.Clear();
     }
 
+    /// <summary>
+    /// Applies a change of the members. A limit that has moved to another owner is kept until its leases expire, because that owner may
+    /// ask for them, and the limit may move back.
+    /// </summary>
+    public void UpdateOwnership()
+    {
+        if (!Lease.Update()) return;
+        RefreshGrantTimes();
+        _unconfirmed.UnionWith(_limits.Values.SelectMany(static limit => limit.Leases.Values)
+            .Where(static lease => !lease.IsChargedToRate));
+        Copier.OnPlacementChanged();
+    }
+
     private void FlushStarts()
     {
         while (_starts.TakeExpired(turn.Now) is { } key)
@@ -125,44 +141,54 @@ internal sealed class LimitOwner(TurnContext turn)
     // limit.
     private bool TryRecordStart(NodeId from, PermitAsk request, long sentTicks)
     {
-        // A request that was overtaken by the report of its start must not be granted again.
-        if (!RateStartLedger.Keeps(request)) return _starts.Contains(request.Id);
-        if (_starts.TryAdd(turn.Now, request.Id, request.Max, request.Left) is { } start)
+        if (RateStartLedger.Keeps(request))
         {
-            Saver.OnAdded(start);
-            Copier.OnAdded(start, from);
+            if (!_starts.Contains(request.Id) && !TryAddStart(from, request.Id, request.Max, request.Left) && Owns(request.Id.Key))
+                return false;
+            if (FindLease(request.Id) is { } lease) Discard(lease);
         }
-        else if (!_starts.Contains(request.Id) && Owns(request.Id.Key))
+        else if (!_starts.Contains(request.Id))
         {
             return false;
         }
 
-        if (_limits.GetValueOrDefault(request.Id.Key)?.Leases.GetValueOrDefault(request.Id.Attempt) is { } lease
-            && lease.Ask.Id == request.Id)
-        {
-            Remove(lease);
-            _pendingReplies.Remove(lease);
-        }
-
-        _confirmedStarts.Add((from, new PermitAnswer(request.Id, PermitVerdict.Granted, sentTicks, "")));
+        // A request that was overtaken by the report of its start must not be granted again.
+        if (request.Step == PermitStep.Hold)
+            _confirmedStarts.Add((from, new PermitAnswer(request.Id, PermitVerdict.Granted, sentTicks, "")));
         return true;
     }
 
+    // Counts a start in the ledger instead of its permit. Returns false if the ledger has the start already, or is full.
+    private bool TryAddStart(NodeId from, PermitId id, int max, TimeSpan left)
+    {
+        if (_starts.TryAdd(turn.Now, id, max, left) is not { } start) return false;
+        if (RateStartLedger.IsLong(id.Key))
+        {
+            Saver.OnAdded(start);
+            Copier.OnAdded(start, from);
+        }
+
+        RemoveInherited(id, planner: null);
+        if (FindLease(id) is { } lease) Discard(lease);
+        return true;
+    }
+
+    private PermitLease? FindLease(PermitId id) =>
+        _limits.GetValueOrDefault(id.Key)?.Leases.GetValueOrDefault(id.Attempt) is { } lease && lease.Ask.Id == id ? lease : null;
+
     private bool Owns(LimitKey key) => key.OwnerIn(turn.Placement) == turn.Self;
 
-    private int UsageOf(OwnedLimit limit) => limit.Holders.Count + _starts.CountOf(limit.Key);
+    private int UsageOf(OwnedLimit limit) => limit.Holders.Count + _starts.CountOf(limit.Key) + _inherited.CountOf(limit.Key);
 
     private string DescribeUsage(OwnedLimit limit) => _starts.CountOf(limit.Key) > 0
         ? $"Attempts in the last period: {UsageOf(limit)}."
+        : limit.Holders.Count == 0 && _inherited.CountOf(limit.Key) > 0 ? "Its previous owner has granted all permits."
         : limit.DescribeHolders();
 
-    // A limit that has moved to another owner is kept until its leases expire, because it may move back.
-    private void UpdateOwnership()
+    private void RefreshGrantTimes()
     {
-        if (!_ownerLease.Update()) return;
-        foreach (var limit in _limits.Values) limit.GrantsFrom = _ownerLease.GrantsFrom(limit.Key);
+        foreach (var limit in _limits.Values) limit.GrantsFrom = Lease.GrantsFrom(limit.Key);
         _changed.UnionWith(_limits.Values);
-        Copier.OnPlacementChanged();
     }
 
     // Returns the lease that a request creates or renews. Returns null if the request is a release, is outdated, or another planner has the
@@ -177,8 +203,7 @@ internal sealed class LimitOwner(TurnContext turn)
             if (!Replaces(planner, request, existing)) return null;
             if (existing is { Ask.IsAdaptive: true, IsGranted: true })
                 AdaptiveLimitOf(limit).Learn(request.End, existing.Era, limit.Holders.Count, existing.Ask.Max);
-            Remove(existing);
-            _pendingReplies.Remove(existing);
+            Discard(existing);
         }
 
         return request.Step == PermitStep.Release ? null : Add(new PermitLease(limit, planner, request));
@@ -194,7 +219,7 @@ internal sealed class LimitOwner(TurnContext turn)
     private OwnedLimit GetOrAddLimit(LimitKey key)
     {
         if (!_limits.TryGetValue(key, out var limit))
-            _limits[key] = limit = new OwnedLimit(key) { GrantsFrom = _ownerLease.GrantsFrom(key) };
+            _limits[key] = limit = new OwnedLimit(key) { GrantsFrom = Lease.GrantsFrom(key) };
         _changed.Add(limit);
         return limit;
     }
@@ -213,9 +238,12 @@ internal sealed class LimitOwner(TurnContext turn)
         if (sentTicks < lease.RequestSentTicks) return;
         (lease.RequestSentTicks, lease.UntilTicks, lease.IsChargedToRate) = (sentTicks, turn.Now.After(turn.Settings.Lease), false);
         _pendingReplies.Add(lease);
+        if (turn.Placement.PlannerOf(Buckets.BucketOf(request.Id.Attempt.Workflow.Place)) == lease.Planner) _unconfirmed.Remove(lease);
+        else _unconfirmed.Add(lease);
 
-        // The attempt is already running, so it counts even if that exceeds the limit.
-        if (request.Step == PermitStep.Hold) Grant(lease);
+        // An attempt that is already running counts even if that exceeds the limit. A previous owner's permit has been counted all along.
+        var isHeld = request.Step == PermitStep.Hold;
+        if (RemoveInherited(request.Id, isHeld ? null : lease.Planner) || isHeld) Grant(lease);
 
         // `Left` is how much longer a started attempt counts against a rate limit.
         if (request.Left > TimeSpan.Zero) ChargeRate(lease, request.Left);
@@ -224,6 +252,7 @@ internal sealed class LimitOwner(TurnContext turn)
     private void ChargeRate(PermitLease lease, TimeSpan time)
     {
         lease.IsChargedToRate = true;
+        _unconfirmed.Remove(lease);
         _expiries.Enqueue(lease.ExpiryHandle, lease.UntilTicks = turn.Now.After(time));
     }
 
@@ -233,8 +262,8 @@ internal sealed class LimitOwner(TurnContext turn)
         if (lease is { IsChargedToRate: false, IsGranted: true })
             lease.UntilTicks = Math.Max(lease.UntilTicks, GraceUntilFor(lease.Planner));
         if (lease.UntilTicks > turn.Now.Ticks) _expiries.Enqueue(lease.ExpiryHandle, lease.UntilTicks);
-        // The attempt may have started without this node hearing of it, so it is charged against the rate limit.
-        else if (lease is { IsChargedToRate: false, IsGranted: true, Limit.Key.Period.Ticks: > 0 })
+        // The attempt may have started without the owner hearing of it, so it is charged against the rate limit.
+        else if (lease is { IsChargedToRate: false, IsGranted: true, Limit: { Key.Period.Ticks: > 0, GrantsFrom: not null } })
             ChargeRate(lease, lease.Limit.Key.Period);
         else Remove(lease);
     }
@@ -242,7 +271,7 @@ internal sealed class LimitOwner(TurnContext turn)
     // A lease is extended while its planner is only suspected, because no other planner takes over yet and its attempts keep running. It is
     // also extended while this node may have missed renewals.
     private long GraceUntilFor(NodeId planner) =>
-        turn.Placement.Find(planner)?.State == MemberState.Suspect ? turn.Now.After(turn.Settings.Lease) : _ownerLease.RecoveryUntilTicks;
+        turn.Placement.Find(planner)?.State == MemberState.Suspect ? turn.Now.After(turn.Settings.Lease) : Lease.RecoveryUntilTicks;
 
     private void Reevaluate(OwnedLimit limit)
     {
@@ -270,7 +299,8 @@ internal sealed class LimitOwner(TurnContext turn)
                 Assertions.Check(limit.Holders.Count <= next.Ask.Max, "the permits that are granted never exceed the limit");
         }
 
-        if (limit.CancellingRequests.Count == 0) return;
+        // An inherited permit may already have been released, so no task is cancelled because of it.
+        if (limit.CancellingRequests.Count == 0 || _inherited.CountOf(limit.Key) > 0) return;
         foreach (var lease in limit.CancellingRequests.Where(static lease => lease.Ask.OnLimit == OnLimit.CancelNew)) Cancel(lease, null);
         if (limit.CancellingRequests.Count == 0) return;
         foreach (var lease in limit.FindDisplaced(out var newest)) Cancel(lease, $"It is {LimitText.NameOf(newest.Ask)}.");
@@ -301,8 +331,16 @@ internal sealed class LimitOwner(TurnContext turn)
         if (!lease.IsGranted) Remove(lease);
     }
 
+    // Removes a lease without a reply to its planner.
+    private void Discard(PermitLease lease)
+    {
+        Remove(lease);
+        _pendingReplies.Remove(lease);
+    }
+
     private void Remove(PermitLease lease)
     {
+        _unconfirmed.Remove(lease);
         _waiting.Leave(lease);
         lease.Limit.Leases.Remove(lease.Ask.Id.Attempt);
         lease.Limit.Holders.Remove(lease);

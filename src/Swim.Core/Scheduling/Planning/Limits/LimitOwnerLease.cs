@@ -1,4 +1,5 @@
 using Swim.Core.Placement;
+using Swim.Core.Primitives;
 using Swim.Core.Replication;
 
 namespace Swim.Core.Scheduling;
@@ -6,22 +7,39 @@ namespace Swim.Core.Scheduling;
 /// <summary>
 /// Determines when this node may start to grant the permits of a limit that it owns. A previous owner's permits stay valid for one lease,
 /// so this node waits that long after it gains a limit, starts, or recovers from a stall. Meanwhile, the planners' renewals tell it who
-/// holds permits.
+/// holds permits. The wait ends early if <c>LimitHandover</c> obtains the counts of all members, and none has crashed within a lease.
 /// </summary>
 internal sealed class LimitOwnerLease(TurnContext turn)
 {
     // No other node takes over from a node that is silent for less than this.
     private static readonly TimeSpan StallThreshold = TimeSpan.FromSeconds(2);
 
-    // The views of the cluster from the last lease period, each with the time at which the permits granted under it have expired.
-    private readonly Queue<(PlacementView Placement, long UntilTicks)> _previousPlacements = [];
+    // The recent views of the cluster, each with the time at which the permits granted under it are known or have expired. Null stands for
+    // the time before a start or during a stall, when any node may have owned any limit.
+    private readonly List<(PlacementView? Placement, long UntilTicks)> _previousPlacements = [];
+    private readonly Dictionary<NodeId, ulong> _farewellEpochs = [];
     private PlacementView? _placement;
 
     // The time of the last update. A long gap since then means that this node has stalled.
     private long _lastTicks;
+    private bool _wasInMinority;
+    private long _crashUntilTicks = long.MinValue;
+    private long _startupUntilTicks = long.MinValue;
 
     /// <summary>The time until which this node may lack some planners' requests, because it has just started or stalled.</summary>
     public long RecoveryUntilTicks { get; private set; } = long.MinValue;
+
+    /// <summary>A number that increases whenever the owners of limits may have changed.</summary>
+    public ulong View { get; private set; }
+
+    /// <summary>True once this node has sent its farewell. It then acts as the owner of no limit.</summary>
+    public bool IsRetired { get; set; }
+
+    /// <summary>How much longer the permits of a node that went down without a farewell may be valid.</summary>
+    public TimeSpan CrashWait => Until(_crashUntilTicks);
+
+    /// <summary>How much longer a crash from before this node's start may matter. An older node's report can rule that out.</summary>
+    public TimeSpan StartupWait => Until(_startupUntilTicks);
 
     /// <summary>
     /// Records the current time and members. Call it in every turn. Returns true if the owners of limits may have changed.
@@ -30,22 +48,64 @@ internal sealed class LimitOwnerLease(TurnContext turn)
     {
         var (now, previous) = (turn.Now, _placement);
         var wasStalled = previous is null || now.Since(_lastTicks) >= StallThreshold;
-        if (wasStalled) RecoveryUntilTicks = now.After(turn.Settings.Lease);
+
+        // The majority has chosen other owners meanwhile, whose permits this node doesn't know.
+        wasStalled |= _wasInMinority && !turn.IsInMinority;
+        _wasInMinority = turn.IsInMinority;
         (_placement, _lastTicks) = (turn.Placement, now.Ticks);
-        while (_previousPlacements.TryPeek(out var oldest) && oldest.UntilTicks <= now.Ticks) _previousPlacements.Dequeue();
-        if (ReferenceEquals(previous, _placement)) return wasStalled;
-        if (previous is not null) _previousPlacements.Enqueue((previous, now.After(turn.Settings.Lease)));
+        while (_previousPlacements is [var oldest, ..] && oldest.UntilTicks <= now.Ticks) _previousPlacements.RemoveAt(0);
+        if (!wasStalled && ReferenceEquals(previous, _placement)) return false;
+        OnViewChanged(previous, wasStalled);
         return true;
     }
 
     /// <summary>Returns the time from which this node may grant the limit's permits, or null if another node owns the limit.</summary>
     public long? GrantsFrom(LimitKey key)
     {
-        if (key.OwnerIn(turn.Placement) != turn.Self) return null;
+        if (IsRetired || key.OwnerIn(turn.Placement) != turn.Self) return null;
 
         // A node that is alone has no previous owner to wait for.
         if (!turn.Placement.OtherHolders.Any()) return long.MinValue;
-        return _previousPlacements.Where(entry => key.OwnerIn(entry.Placement) != turn.Self).Select(static entry => entry.UntilTicks)
-            .Append(RecoveryUntilTicks).Max();
+        return _previousPlacements.Where(entry => entry.Placement is null || key.OwnerIn(entry.Placement) != turn.Self)
+            .Select(static entry => entry.UntilTicks).Append(long.MinValue).Max();
     }
+
+    /// <summary>Returns the epoch of the node's latest process whose farewell has arrived, or null.</summary>
+    public ulong? FarewellEpochOf(NodeId node) => _farewellEpochs.TryGetValue(node, out var epoch) ? epoch : null;
+
+    public void OnFarewell(NodeId node, ulong epoch) => _farewellEpochs[node] = epoch;
+
+    /// <summary>Adds what another node knows about recent crashes.</summary>
+    public void Learn(LimitCounts counts)
+    {
+        _crashUntilTicks = Math.Max(_crashUntilTicks, turn.Now.After(counts.CrashWait));
+        _startupUntilTicks = Math.Min(_startupUntilTicks, turn.Now.After(counts.StartupWait));
+    }
+
+    /// <summary>
+    /// Records that every member that is up has reported its counts in the current view. Only the permits of a crashed node can then still
+    /// be unknown.
+    /// </summary>
+    public void OnCountsComplete()
+    {
+        var knownTicks = Math.Max(_crashUntilTicks, _startupUntilTicks);
+        for (var at = 0; at < _previousPlacements.Count; at++)
+            _previousPlacements[at] = (_previousPlacements[at].Placement, Math.Min(_previousPlacements[at].UntilTicks, knownTicks));
+    }
+
+    private void OnViewChanged(PlacementView? previous, bool wasStalled)
+    {
+        var leaseEndTicks = turn.Now.After(turn.Settings.Lease);
+        View++;
+        _previousPlacements.Add((wasStalled ? null : previous, leaseEndTicks));
+        if (wasStalled) RecoveryUntilTicks = leaseEndTicks;
+        if (previous is null && turn.Placement.OtherHolders.Any()) _startupUntilTicks = leaseEndTicks;
+        if (previous?.LivePeers.Any(peer => HasCrashed(peer, previous.EpochOf(peer))) == true) _crashUntilTicks = leaseEndTicks;
+        foreach (var node in _farewellEpochs.Keys.Where(node => turn.Placement.Find(node) is null)) _farewellEpochs.Remove(node);
+    }
+
+    private bool HasCrashed(NodeId peer, ulong epoch) =>
+        (turn.Placement.IsDown(peer) || turn.Placement.EpochOf(peer) != epoch) && FarewellEpochOf(peer) != epoch;
+
+    private TimeSpan Until(long ticks) => ticks > turn.Now.Ticks ? -turn.Now.Since(ticks) : TimeSpan.Zero;
 }

@@ -54,6 +54,8 @@ internal sealed class PermitLease(OwnedLimit limit, NodeId planner, PermitAsk as
     /// <summary>The planner's request that created this lease.</summary>
     public PermitAsk Ask => ask;
 
+    public IssuedPermit Permit => new(ask.Id, planner);
+
     /// <summary>
     /// The reference to this lease in the expiry queue. It is cleared on release, so that the queue doesn't keep the lease and its key in
     /// memory.

@@ -8,8 +8,11 @@ namespace Swim.Core.Scheduling;
 /// <summary>Identifies a concurrency or rate limit in the whole cluster. The period is zero for a concurrency key.</summary>
 internal sealed record LimitKey(string Namespace, string Name, TimeSpan Period)
 {
-    /// <summary>Returns the node that grants the limit's permits, which is the planner of the bucket that its name hashes to.</summary>
-    public NodeId OwnerIn(PlacementView placement) => placement.PlannerOf(Buckets.BucketOf(StableHash.Of(Name, StableHash.Of(Namespace))));
+    /// <summary>The bucket that the limit's name hashes to.</summary>
+    public int Bucket => Buckets.BucketOf(StableHash.Of(Name, StableHash.Of(Namespace)));
+
+    /// <summary>Returns the node that grants the limit's permits, which is the planner of its bucket.</summary>
+    public NodeId OwnerIn(PlacementView placement) => placement.PlannerOf(Bucket);
 }
 
 /// <summary>Identifies a request for a permit.</summary>

@@ -5,6 +5,21 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Scheduling;
 
+/// <summary>What a planner knows about a permit.</summary>
+internal enum PermitState : byte
+{
+    /// <summary>Another process has requested the permit.</summary>
+    Foreign,
+
+    /// <summary>The planner still wants or holds the permit, or its start still counts against a rate limit.</summary>
+    InUse,
+
+    /// <summary>The attempt was running when its workflow got another planner.</summary>
+    HandedOver,
+
+    Released,
+}
+
 /// <summary>
 /// Holds the permits that a planner has requested, and sends its messages to the limits' owners. Each request is repeated every second.
 /// That renews its lease, repairs lost messages, and tells a new owner about it. <c>LimitGate</c> describes the protocol.
@@ -18,8 +33,14 @@ internal sealed class PermitTable(TurnContext turn)
     private const int SlowRenewalFactor = 3;
     private static readonly TimeSpan RenewPeriod = TimeSpan.FromSeconds(1);
 
+    // An attempt starts only when its claim is on disk. A start that is reported late therefore counts a little longer than its claim.
+    private static readonly TimeSpan DispatchTime = TimeSpan.FromMilliseconds(100);
+
     // A ticket is the number that identifies one request of this planner.
     private readonly Dictionary<ulong, Permit> _permitsByTicket = [];
+
+    // The permits of the running attempts that other planners have taken over, until their leases have expired.
+    private readonly Dictionary<ulong, (PermitId Id, long UntilTicks)> _handedOver = [];
 
     // The starts that still count against a rate limit. They are repeated only to an owner that hasn't confirmed them.
     private readonly Dictionary<ulong, ReportedStart> _rateStarts = [];
@@ -37,8 +58,34 @@ internal sealed class PermitTable(TurnContext turn)
     private readonly List<PermitAsk> _released = [];
     private readonly PriorityQueue<ulong, long> _renewals = new();
     private PlacementView? _checkedPlacement;
+    private PlacementView? _sentPlacement;
     private ulong _lastTicket;
     private long _nextRepeatTicks;
+    private bool _isRetired;
+
+    /// <summary>The permits of the attempts that have started and may still count against their limits.</summary>
+    public IEnumerable<CountedPermit> Started =>
+        _permitsByTicket.Values.Where(static permit => permit.Ask.Step == PermitStep.Hold)
+            .Select(permit => new CountedPermit(new(permit.Ask.Id, turn.Self), turn.Settings.Lease))
+            .Concat(_handedOver.Values.Select(permit => new CountedPermit(new(permit.Id, turn.Self), -turn.Now.Since(permit.UntilTicks))))
+            .Concat(_rateStarts.Values.Select(start => new CountedPermit(new(start.Ask.Id, NodeId.None), LeftOf(start), start.Ask.Max)))
+            .Where(static counted => counted.Left > TimeSpan.Zero);
+
+    /// <summary>Returns true if the permit was requested by its planner's process with this epoch.</summary>
+    public static bool IsOfEpoch(PermitId id, ulong epoch) => id.Ticket >> TicketBits << TicketBits == epoch << TicketBits;
+
+    /// <summary>Returns the state of a permit that this node has requested, in this process or an earlier one.</summary>
+    public PermitState StateOf(PermitId id) => !IsOfEpoch(id, turn.Placement.Epoch) ? PermitState.Foreign
+        : _permitsByTicket.ContainsKey(id.Ticket) || _rateStarts.ContainsKey(id.Ticket) ? PermitState.InUse
+        : _handedOver.ContainsKey(id.Ticket) ? PermitState.HandedOver
+        : PermitState.Released;
+
+    /// <summary>Invalidates the permits whose attempts haven't started, and from now on neither requests nor accepts any.</summary>
+    public void Retire()
+    {
+        _isRetired = true;
+        foreach (var permit in _permitsByTicket.Values) permit.ValidUntilTicks = long.MinValue;
+    }
 
     public void Request(PermitRequest request, Limit limit)
     {
@@ -69,7 +116,13 @@ internal sealed class PermitTable(TurnContext turn)
     /// </summary>
     public void Release(Permit permit, bool notifyOwner)
     {
-        if (!_permitsByTicket.Remove(permit.Ask.Id.Ticket) || !notifyOwner) return;
+        if (!_permitsByTicket.Remove(permit.Ask.Id.Ticket)) return;
+        if (!notifyOwner)
+        {
+            _handedOver[permit.Ask.Id.Ticket] = (permit.Ask.Id, turn.Now.After(turn.Settings.Lease));
+            return;
+        }
+
         _released.Add(new PermitAsk(permit.Ask.Id, PermitStep.Release) { End = permit.Limit.IsAdaptive ? permit.Request.Health : default });
         _unsent.Add(_released[^1]);
     }
@@ -80,7 +133,7 @@ internal sealed class PermitTable(TurnContext turn)
         if (_rateStarts.TryGetValue(reply.Id.Ticket, out var start) && start.Ask.Id == reply.Id && reply.AskedTicks >= start.Ticks
             && owner == reply.Id.Key.OwnerIn(turn.Placement))
             start.ConfirmedBy = InstanceOf(owner);
-        if (!_permitsByTicket.TryGetValue(reply.Id.Ticket, out var permit) || permit.Ask.Id != reply.Id) return null;
+        if (_isRetired || !_permitsByTicket.TryGetValue(reply.Id.Ticket, out var permit) || permit.Ask.Id != reply.Id) return null;
         if (reply.Verdict == PermitVerdict.Waiting) _waitReasons[reply.Id.Key] = (reply.Why, turn.Now.Ticks);
         // The attempt must start within half a lease, which leaves the other half for the owner to learn of the start.
         if (reply.Verdict == PermitVerdict.Granted)
@@ -110,6 +163,8 @@ internal sealed class PermitTable(TurnContext turn)
     /// <summary>Sends the queued messages, batched by owner.</summary>
     public void Flush()
     {
+        if (!ReferenceEquals(_sentPlacement, turn.Placement)) RepeatToNewOwners();
+        if (_isRetired) _unsent.RemoveAll(static ask => ask.Step == PermitStep.Want);
         if (_unsent.Count == 0) return;
         foreach (var asks in _unsent.GroupBy(ask => ask.Id.Key.OwnerIn(turn.Placement)).Where(static asks => asks.Key != NodeId.None))
         {
@@ -119,6 +174,17 @@ internal sealed class PermitTable(TurnContext turn)
         _unsent.Clear();
         foreach (var part in _ownCopies.Chunk(PermitAsks.CountMax)) turn.Send(turn.Self, new PermitAsks(turn.Now.Ticks, part));
         _ownCopies.Clear();
+    }
+
+    private void RepeatToNewOwners()
+    {
+        if (_sentPlacement is { } previous)
+        {
+            _unsent.AddRange(_permitsByTicket.Values.Select(static permit => permit.Ask)
+                .Where(ask => ask.Id.Key.OwnerIn(previous) is var old && (old, previous.EpochOf(old)) != OwnerOf(ask)));
+        }
+
+        (_sentPlacement, _nextRepeatTicks) = (turn.Placement, turn.Now.Ticks);
     }
 
     private void Repeat(Permit permit)
@@ -136,6 +202,7 @@ internal sealed class PermitTable(TurnContext turn)
         _unsent.AddRange(_released);
         _released.Clear();
         RepeatStarts();
+        foreach (var (ticket, _) in _handedOver.Where(permit => permit.Value.UntilTicks <= turn.Now.Ticks)) _handedOver.Remove(ticket);
         foreach (var (key, _) in _waitReasons.Where(reported => turn.Now.Since(reported.Value.Ticks) > turn.Settings.Lease))
             _waitReasons.Remove(key);
     }
@@ -147,11 +214,16 @@ internal sealed class PermitTable(TurnContext turn)
         _checkedPlacement = turn.Placement;
         foreach (var ticket in _uncheckedStarts)
         {
-            if (_rateStarts.TryGetValue(ticket, out var start) && start.ConfirmedBy != InstanceOf(start.Ask.Id.Key.OwnerIn(turn.Placement)))
-                _unsent.Add(start.Ask with { Left = start.Ask.Id.Key.Period - turn.Now.Since(start.Ticks) });
+            if (_rateStarts.TryGetValue(ticket, out var start) && start.ConfirmedBy != OwnerOf(start.Ask))
+                _unsent.Add(start.Ask with { Left = LeftOf(start) });
             else _uncheckedStarts.Remove(ticket);
         }
     }
+
+    private TimeSpan LeftOf(ReportedStart start) =>
+        start.Ask.Id.Key.Period - new TimeSpan(Math.Max(0, (turn.Now.Since(start.Ticks) - DispatchTime).Ticks));
+
+    private (NodeId, ulong) OwnerOf(PermitAsk ask) => InstanceOf(ask.Id.Key.OwnerIn(turn.Placement));
 
     private (NodeId, ulong) InstanceOf(NodeId node) => (node, turn.Placement.EpochOf(node));
 

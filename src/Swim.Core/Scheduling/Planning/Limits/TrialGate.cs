@@ -27,6 +27,8 @@ internal sealed class TrialGate(TurnContext turn)
     /// <summary>The tasks that are waiting for a trial or are on trial.</summary>
     public IReadOnlyCollection<TaskRef> Tasks => _trials.Keys;
 
+    public PermitTable Permits => _permits;
+
     /// <summary>
     /// Returns true if the attempt may wait for a slot. Otherwise, <see cref="TakeChanged"/> returns its task once it may.
     /// </summary>

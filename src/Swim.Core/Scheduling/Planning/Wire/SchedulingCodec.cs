@@ -125,6 +125,7 @@ internal static class SchedulingCodec
             1,
             static (ref to, answers) => AnswerForm.WriteList(ref to, answers.Answers),
             static (ref from) => new(from.ReadList(AnswerForm.Read))));
+        LimitHandoverCodec.AddTo(table);
     }
 
     public static void WritePriority(ref MessagePackWriter writer, Priority? priority)
@@ -172,7 +173,7 @@ internal static class SchedulingCodec
     private static Precedence ReadPrecedence(ref MessagePackReader reader) =>
         new(ReadPriority(ref reader), reader.ReadCount(), reader.ReadUInt64(), Math.Max(1, (int)reader.ReadCount(Fairness.WeightMax)));
 
-    private static void WriteId(ref MessagePackWriter writer, PermitId id)
+    public static void WriteId(ref MessagePackWriter writer, PermitId id)
     {
         writer.Write(id.Key.Namespace);
         writer.Write(id.Key.Name);
@@ -181,10 +182,10 @@ internal static class SchedulingCodec
         writer.Write(id.Ticket);
     }
 
-    private static PermitId ReadId(ref MessagePackReader reader) => new(
+    public static PermitId ReadId(ref MessagePackReader reader) => new(
         new LimitKey(ReadName(ref reader), ReadName(ref reader), ReadPeriod(ref reader)), AttemptId.Read(ref reader), reader.ReadUInt64());
 
     private static string ReadName(ref MessagePackReader reader) => reader.ReadText(bytesMax: 1_024);
 
-    private static TimeSpan ReadPeriod(ref MessagePackReader reader) => new(reader.ReadCount(Limit.PeriodMax.Ticks));
+    public static TimeSpan ReadPeriod(ref MessagePackReader reader) => new(reader.ReadCount(Limit.PeriodMax.Ticks));
 }

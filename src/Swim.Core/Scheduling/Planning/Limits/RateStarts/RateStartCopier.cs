@@ -19,7 +19,7 @@ internal sealed class RateStartCopier(TurnContext turn, RateStartLedger ledger)
     /// <summary>Chooses the receiver of each limit's starts again. A new or restarted receiver gets all of them.</summary>
     public void OnPlacementChanged()
     {
-        foreach (var count in ledger.Counts)
+        foreach (var count in ledger.Counts.Where(static count => RateStartLedger.IsLong(count.Key)))
         {
             var receiver = ReceiverOf(count.Key);
             if (count.CopiedTo == receiver) continue;

@@ -5,7 +5,8 @@ namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// The attempts that this node knows to have started under rate limits with long periods, and that still count. A node keeps the starts
-/// that it planned, those of the limits that it owns, and the copies that other nodes have sent it. Design: docs/internals/execution.md.
+/// that it planned, those of the limits that it owns, and the copies that other nodes have sent it. A handover also adds starts with short
+/// periods. Design: docs/internals/execution.md.
 /// </summary>
 internal sealed class RateStartLedger
 {
@@ -23,7 +24,10 @@ internal sealed class RateStartLedger
     public IEnumerable<RateCount> Counts => _counts.Values;
 
     /// <summary>Returns true if the message reports a start that belongs in a ledger.</summary>
-    public static bool Keeps(PermitAsk ask) => ask.Step == PermitStep.Hold && ask.Id.Key.Period >= PeriodMin && ask.Left > TimeSpan.Zero;
+    public static bool Keeps(PermitAsk ask) => ask.Step == PermitStep.Hold && IsLong(ask.Id.Key) && ask.Left > TimeSpan.Zero;
+
+    /// <summary>Returns true if the limit's period is so long that its starts are stored and copied.</summary>
+    public static bool IsLong(LimitKey key) => key.Period >= PeriodMin;
 
     public RateCount? Find(LimitKey key) => _counts.GetValueOrDefault(key);
 

@@ -1,0 +1,192 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
+using Xunit;
+
+namespace Swim.Core.Tests.Planning;
+
+/// <summary>The owner of a limit changes on three nodes. Only a node that keeps running has slots.</summary>
+[Trait("Speed", "Slow")]
+public sealed class LimitHandoverTests
+{
+    private const string One = "'concurrency':'db'";
+    private const string Rate = "'rate':{'key':'db','max':'1/s'}";
+    private const int PauseMsMax = 2_000;
+    private const int LeaseMs = 10_000;
+
+    private readonly ScheduledCluster _cluster;
+    private readonly int _owner;
+    private readonly int _other;
+    private readonly int _executor;
+
+    public LimitHandoverTests()
+    {
+        _owner = new ScheduledCluster(3, 0).OwnerOf("db");
+        (_other, _executor) = (1 + (_owner % 3), 1 + ((_owner + 1) % 3));
+        _cluster = new ScheduledCluster(3, 0, (node, meta) => meta with { Slots = node == _executor ? 4 : 0 }) { Door = _executor };
+    }
+
+    [Theory]
+    [InlineData(One, 1_000)]
+    [InlineData(Rate, 0)]
+    public void A_rolling_deployment_neither_pauses_nor_exceeds_a_limit(string limit, int ms)
+    {
+        StartBacklog(limit, ms);
+        foreach (var node in (int[])[_owner, _other, _owner])
+        {
+            Stop(node);
+            _cluster.Pass(1_300);
+            _cluster.Nodes.Reboot(node);
+            _cluster.Pass(1_300);
+        }
+
+        AssertGaps(1_000, 1_000 + PauseMsMax);
+    }
+
+    [Theory]
+    [InlineData(One, 8_000)]
+    [InlineData("'rate':{'key':'db','max':'1/8s'}", 0)]
+    public void The_count_survives_when_the_owner_planned_the_holder_and_its_successors_restart_too(string limit, int ms)
+    {
+        RaiseLevel();
+        _cluster.Submit("a", 3, ms, limit, planner: _owner);
+        foreach (var node in (int[])[_owner, _other, _owner, _other])
+        {
+            _cluster.Pass(300);
+            Stop(node);
+            _cluster.Pass(300);
+            _cluster.Nodes.Reboot(node);
+        }
+
+        _cluster.Pass(8_000);
+        AssertGaps(8_000, 8_000 + PauseMsMax);
+    }
+
+    [Fact]
+    public void An_owner_that_leaves_hands_its_limit_over()
+    {
+        StartBacklog(One, 1_000);
+        _cluster.Nodes.SetLeaving(_owner, true);
+        _cluster.Pass(5_000);
+        AssertGaps(1_000, 1_000 + PauseMsMax);
+    }
+
+    [Fact]
+    public void A_limit_that_was_idle_during_the_deployment_is_available_at_once()
+    {
+        RaiseLevel();
+        Stop(_owner);
+        _cluster.Pass(300);
+        _cluster.Nodes.Reboot(_owner);
+        _cluster.Pass(1_000);
+        _cluster.Submit("a", 1, 0, One);
+        _cluster.Pass(500);
+        Assert.Single(_cluster.Starts);
+    }
+
+    [Fact]
+    public void A_permit_whose_release_was_lost_with_its_owner_is_freed()
+    {
+        RaiseLevel();
+        _cluster.Nodes.IsLost = static (_, _, message) => message is PermitAsks { Asks: [{ Step: PermitStep.Release }, ..] };
+        _cluster.Submit("a", 1, 100, One, planner: _other);
+        _cluster.Pass(2_500);
+        Stop(_owner);
+        _cluster.Submit("b", 1, 0, "'concurrency':{'key':'db','on_limit':'cancel_new'}", planner: _executor);
+        _cluster.Pass(PauseMsMax);
+        Assert.Equal(["a", "b"], _cluster.Labels);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void After_a_crash_the_lease_applies_even_if_one_member_has_the_farewell(bool restarts)
+    {
+        StartBacklog(One, 1_000);
+        _cluster.Nodes.IsLost = (_, to, message) => message is LimitFarewell && to == new NodeId((ulong)_other);
+        _cluster.Nodes.Replicas[new((ulong)_owner)].HandOverLimits();
+        _cluster.Pass(500);
+        _cluster.Nodes.Kill(_owner);
+        var starts = _cluster.Starts.Count;
+        _cluster.Pass(300);
+        if (restarts) _cluster.Nodes.Reboot(_owner);
+        _cluster.Pass(LeaseMs - 400);
+        Assert.Equal(starts, _cluster.Starts.Count);
+        _cluster.Pass(PauseMsMax);
+        Assert.True(_cluster.Starts.Count > starts);
+    }
+
+    [Fact]
+    public void A_new_owner_waits_until_the_previous_one_knows_of_it()
+    {
+        StartBacklog(One, 1_000);
+        Stop(_owner);
+        _cluster.Pass(2_000);
+        var successor = _cluster.OwnerOf("db");
+        _cluster.Nodes.Reboot(_owner, toldTo: [_owner, successor == _other ? _executor : _other]);
+        _cluster.Pass(4_000);
+        _cluster.Nodes.Announce();
+        _cluster.Pass(4_000);
+        AssertGaps(1_000, 5_000 + PauseMsMax);
+    }
+
+    [Fact]
+    public void Lost_messages_of_a_handover_are_repeated()
+    {
+        StartBacklog(One, 1_000);
+        var seen = new HashSet<(NodeId, NodeId, Type)>();
+        _cluster.Nodes.IsLost = (from, to, message) => IsOfHandover(message) && seen.Add((from, to, message.GetType()));
+        Stop(_owner);
+        _cluster.Pass(5_000);
+        AssertGaps(1_000, 1_000 + PauseMsMax);
+    }
+
+    [Fact]
+    public void Below_level_7_nothing_is_handed_over()
+    {
+        var sent = new List<PeerMessage>();
+        _cluster.Nodes.IsLost = (_, _, message) =>
+        {
+            sent.Add(message);
+            return false;
+        };
+        _cluster.Submit("a", 20, 1_000, One, planner: _other);
+        _cluster.Pass(1_500);
+        Stop(_owner);
+        _cluster.Pass(LeaseMs - 100);
+        Assert.Equal(2, _cluster.Starts.Count);
+        Assert.DoesNotContain(sent, IsOfHandover);
+    }
+
+    private static bool IsOfHandover(PeerMessage message) =>
+        message is LimitCountsAsk or LimitCountsTell or LimitFarewell or LimitFarewellAck or PermitQuery or PermitsEnded;
+
+    private void RaiseLevel()
+    {
+        Assert.IsType<LevelAccepted>(_cluster.Nodes.Ask(_executor, new RaiseLevelCommand(ClusterVersion.V7)));
+        _cluster.Pass(1_000);
+    }
+
+    private void StartBacklog(string limit, int ms)
+    {
+        RaiseLevel();
+        for (var planner = 1; planner <= 3; planner++) _cluster.Submit("a", 20, ms, limit, planner: planner);
+        _cluster.Pass(1_500);
+    }
+
+    private void Stop(int node)
+    {
+        var replica = _cluster.Nodes.Replicas[new((ulong)node)];
+        _cluster.Nodes.RunUntil(replica.HandOverLimits, 1_000);
+        Assert.True(replica.HandOverLimits());
+        _cluster.Nodes.Kill(node);
+    }
+
+    // The time since the last start counts toward the maximum too.
+    private void AssertGaps(int minMs, int maxMs)
+    {
+        var starts = _cluster.Starts.ConvertAll(static start => start.AtMs);
+        Assert.All(starts.Zip(starts.Skip(1), static (first, second) => second - first), gap => Assert.InRange(gap, minMs, maxMs));
+        Assert.InRange(_cluster.Nodes.NowMs - starts[^1], 0, maxMs);
+    }
+}
