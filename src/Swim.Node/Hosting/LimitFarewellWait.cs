@@ -4,11 +4,11 @@ namespace Swim.Node.Hosting;
 internal static class LimitFarewellWait
 {
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// Waits until the other members have the counts, but no longer than a second. Jobs with this node's limits pause from now on until
-    /// the members know that it is gone, so announce that immediately afterward.
+    /// Waits until the other members have the counts, but no longer than two seconds. Jobs with this node's limits pause from now on
+    /// until the members know that it is gone, so announce that immediately afterward.
     /// </summary>
     public static async Task HandOverLimitsAsync(this StateLoop state)
     {

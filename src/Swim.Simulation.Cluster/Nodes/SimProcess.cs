@@ -13,7 +13,7 @@ internal sealed class SimProcess
 {
     private static readonly TimeSpan LeavePollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan FarewellPollInterval = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan FarewellWaitMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FarewellWaitMax = TimeSpan.FromSeconds(2);
     private readonly SimDisk _disk;
     private readonly NodeClock _clock;
 
@@ -89,7 +89,7 @@ internal sealed class SimProcess
 
     /// <summary>
     /// Hands over the counts of limits, as a real node does before it stops or leaves. <paramref name="then"/> is called when the other
-    /// members have them, or after a second.
+    /// members have them, or after two seconds.
     /// </summary>
     public void HandOverLimits(SimWorld world, int node, Action then)
     {

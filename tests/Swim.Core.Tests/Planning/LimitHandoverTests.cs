@@ -142,6 +142,25 @@ public sealed class LimitHandoverTests
     }
 
     [Fact]
+    public void A_slow_reply_counts_although_the_view_has_changed_in_other_ways()
+    {
+        StartBacklog(One, 1_000);
+        var delayed = new List<(NodeId From, NodeId To, PeerMessage Reply)>();
+        _cluster.Nodes.IsLost = (from, to, message) =>
+        {
+            if (message is LimitCountsTell) delayed.Add((from, to, message));
+            return message is LimitCountsTell;
+        };
+        Stop(_owner);
+        _cluster.Pass(1_000);
+        var replies = delayed.ToList();
+        _cluster.Nodes.Announce();
+        foreach (var (from, to, reply) in replies) _cluster.Nodes.Give((int)from.Value, (int)to.Value, reply);
+        _cluster.Pass(4_000);
+        AssertGaps(1_000, 1_000 + PauseMsMax);
+    }
+
+    [Fact]
     public void Below_level_7_nothing_is_handed_over()
     {
         var sent = new List<PeerMessage>();

@@ -15,8 +15,8 @@ internal sealed class LimitOwnerLease(TurnContext turn)
     private static readonly TimeSpan StallThreshold = TimeSpan.FromSeconds(2);
 
     // The recent views of the cluster, each with the time at which the permits granted under it are known or have expired. Null stands for
-    // the time before a start or during a stall, when any node may have owned any limit.
-    private readonly List<(PlacementView? Placement, long UntilTicks)> _previousPlacements = [];
+    // the time before a start or during a stall, when any node may have owned any limit. `NextView` is the view that replaced it.
+    private readonly List<(PlacementView? Placement, ulong NextView, long UntilTicks)> _previousPlacements = [];
     private readonly Dictionary<NodeId, ulong> _farewellEpochs = [];
     private PlacementView? _placement;
 
@@ -83,21 +83,24 @@ internal sealed class LimitOwnerLease(TurnContext turn)
     }
 
     /// <summary>
-    /// Records that every member that is up has reported its counts in the current view. Only the permits of a crashed node can then still
-    /// be unknown.
+    /// Records that every member that is up has replied to a request from this view or a later one. Of the limits that this node has owned
+    /// ever since, only the permits of a crashed node can then still be unknown.
     /// </summary>
-    public void OnCountsComplete()
+    public void OnCountsComplete(ulong view)
     {
         var knownTicks = Math.Max(_crashUntilTicks, _startupUntilTicks);
         for (var at = 0; at < _previousPlacements.Count; at++)
-            _previousPlacements[at] = (_previousPlacements[at].Placement, Math.Min(_previousPlacements[at].UntilTicks, knownTicks));
+        {
+            var entry = _previousPlacements[at];
+            if (entry.NextView <= view) _previousPlacements[at] = entry with { UntilTicks = Math.Min(entry.UntilTicks, knownTicks) };
+        }
     }
 
     private void OnViewChanged(PlacementView? previous, bool wasStalled)
     {
         var leaseEndTicks = turn.Now.After(turn.Settings.Lease);
         View++;
-        _previousPlacements.Add((wasStalled ? null : previous, leaseEndTicks));
+        _previousPlacements.Add((wasStalled ? null : previous, View, leaseEndTicks));
         if (wasStalled) RecoveryUntilTicks = leaseEndTicks;
         if (previous is null && turn.Placement.OtherHolders.Any()) _startupUntilTicks = leaseEndTicks;
         if (previous?.LivePeers.Any(peer => HasCrashed(peer, previous.EpochOf(peer))) == true) _crashUntilTicks = leaseEndTicks;

@@ -22,7 +22,7 @@ namespace Swim.Core.Scheduling;
 /// <para>Invariants:</para>
 /// <list type="bullet">
 /// <item>Two nodes that both believe that they own a limit don't reply to each other, so neither shortens its wait.</item>
-/// <item>A reply counts only for the view in which it was requested. Any change of the view starts a new round.</item>
+/// <item>A reply counts only for the limits that the node has owned ever since its request. Each new view starts another round.</item>
 /// <item>A member that goes down before its farewell has arrived counts as crashed, whatever it has announced.</item>
 /// <item>A report only adds to a count, and silence only leaves the wait at one lease. So any message may be lost, late or repeated.</item>
 /// </list>
@@ -32,6 +32,7 @@ internal sealed class LimitHandover(TurnContext turn, CellStore store, LimitOwne
     // Larger counts aren't handed over, because they would hold up the state loop and the other messages. This is about 40,000 permits.
     private const int ReportBytesMax = 4 << 20;
     private const int BytesPerPermitMax = 80;
+    private const int ViewBits = 40;
 
     private static readonly TimeSpan AskPeriod = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan ReportPeriod = TimeSpan.FromMilliseconds(250);
@@ -39,7 +40,11 @@ internal sealed class LimitHandover(TurnContext turn, CellStore store, LimitOwne
     // The recent replies, which may be large and therefore aren't repeated for each request.
     private readonly Dictionary<(NodeId To, ulong Round), long> _recentReplies = [];
     private readonly HashSet<(NodeId Node, ulong Epoch)> _farewellAcks = [];
-    private Round? _round;
+
+    // The latest of this node's views for which each member has replied.
+    private readonly Dictionary<NodeId, ulong> _repliedViews = [];
+    private LimitCountsAsk? _ask;
+    private long _nextAskTicks;
     private bool _isStopping;
     private bool _isFarewellTooLarge;
     private long _nextFarewellTicks = long.MinValue;
@@ -47,6 +52,9 @@ internal sealed class LimitHandover(TurnContext turn, CellStore store, LimitOwne
     private bool IsActive => store.System.Level.IsActive(ClusterVersion.V7);
 
     private LimitOwnerLease Lease => owner.Lease;
+
+    // A round is a view's number. The epoch in its upper bits tells it from the rounds of earlier processes.
+    private ulong RoundBase => turn.Placement.Epoch << ViewBits;
 
     private IEnumerable<NodeId> AwaitingFarewell =>
         turn.Placement.LivePeers.Where(peer => !_farewellAcks.Contains((peer, turn.Placement.EpochOf(peer))));
@@ -93,19 +101,20 @@ internal sealed class LimitHandover(TurnContext turn, CellStore store, LimitOwne
 
     private void Ask()
     {
-        if (_round?.View != Lease.View) BeginRound();
-        if (turn.Now.Ticks < _round!.NextAskTicks) return;
-        _round.NextAskTicks = turn.Now.After(AskPeriod);
-        foreach (var peer in _round.Awaited) turn.Send(peer, _round.Ask);
+        if (_ask?.Round != RoundBase + Lease.View) BeginRound();
+        if (turn.Now.Ticks < _nextAskTicks) return;
+        _nextAskTicks = turn.Now.After(AskPeriod);
+        foreach (var peer in turn.Placement.LivePeers.Where(peer => _repliedViews.GetValueOrDefault(peer) < Lease.View))
+            turn.Send(peer, _ask!);
     }
 
     private void BeginRound()
     {
         var owned = new BucketSet();
         foreach (var bucket in Enumerable.Range(0, Buckets.Count).Where(turn.Placement.Plans)) owned.Add(bucket);
-        var ask = new LimitCountsAsk(StableHash.Of(turn.Placement.Epoch, Lease.View), HashLiveMembers(), owned);
-        _round = new Round(Lease.View, ask, [.. turn.Placement.LivePeers]);
-        if (_round.Awaited.Count == 0) owner.OnCountsComplete();
+        (_ask, _nextAskTicks) = (new LimitCountsAsk(RoundBase + Lease.View, HashLiveMembers(), owned), turn.Now.Ticks);
+        foreach (var peer in _repliedViews.Keys.Where(turn.Placement.IsDown)) _repliedViews.Remove(peer);
+        if (!turn.Placement.LivePeers.Any()) owner.OnCountsComplete(Lease.View);
     }
 
     private void OnAsk(NodeId from, LimitCountsAsk ask)
@@ -115,11 +124,14 @@ internal sealed class LimitHandover(TurnContext turn, CellStore store, LimitOwne
             turn.Send(from, new LimitCountsTell(ask.Round, counts));
     }
 
+    // A reply to an earlier round is still useful. While a new member copies its buckets, the view may change faster than it replies.
     private void OnTell(NodeId from, LimitCountsTell tell)
     {
-        if (_round is not { } round || round.View != Lease.View || round.Ask.Round != tell.Round || !round.Awaited.Remove(from)) return;
+        var view = tell.Round - RoundBase;
+        if (view > Lease.View || view <= _repliedViews.GetValueOrDefault(from) || turn.Placement.IsDown(from)) return;
+        _repliedViews[from] = view;
         owner.Inherit(from, tell.Counts);
-        if (round.Awaited.Count == 0) owner.OnCountsComplete();
+        owner.OnCountsComplete(turn.Placement.LivePeers.Select(peer => _repliedViews.GetValueOrDefault(peer)).Append(view).Min());
     }
 
     private void SayFarewell()
@@ -162,9 +174,4 @@ internal sealed class LimitHandover(TurnContext turn, CellStore store, LimitOwne
 
     private ulong HashLiveMembers() => turn.Placement.LivePeers.Append(turn.Self)
         .Aggregate(0UL, (hash, member) => hash ^ StableHash.Of(member.Value, turn.Placement.EpochOf(member)));
-
-    private sealed record Round(ulong View, LimitCountsAsk Ask, SortedSet<NodeId> Awaited)
-    {
-        public long NextAskTicks { get; set; } = long.MinValue;
-    }
 }

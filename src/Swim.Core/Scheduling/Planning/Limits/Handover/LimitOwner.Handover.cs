@@ -78,9 +78,9 @@ internal sealed partial class LimitOwner
     }
 
     /// <inheritdoc cref="LimitOwnerLease.OnCountsComplete"/>
-    public void OnCountsComplete()
+    public void OnCountsComplete(ulong view)
     {
-        Lease.OnCountsComplete();
+        Lease.OnCountsComplete(view);
         RefreshGrantTimes();
     }
 
