@@ -119,6 +119,9 @@ internal sealed class ReplicaCore : ReplicaView
         return Components.Planner.Waiting.Breakers.Close(@namespace, category);
     }
 
+    /// <inheritdoc cref="Scheduling.LimitHandover.Stop"/>
+    internal bool HandOverLimits() => Components.Planner.Waiting.LimitHandover.Stop();
+
     /// <summary>Handles a timer that is due.</summary>
     public void OnTimer(Now now, NodeTimer timer, Outbox outbox) => _inputs.OnTimer(now, timer, outbox);
 

@@ -17,7 +17,7 @@ internal static class PeerSamples
     /// <summary>At least one of every message.</summary>
     public static IEnumerable<PeerMessage> All() =>
         OfLevelZero().Concat(OfWorkers()).Concat(OfOperations()).Concat(OfLevelThree()).Concat(OfLevelFour()).Concat(OfLevelFive())
-            .Concat(OfLevelSix());
+            .Concat(OfLevelSix()).Concat(LimitHandoverSamples.All());
 
     /// <summary>The messages and fields that need language level 6.</summary>
     private static IEnumerable<PeerMessage> OfLevelSix() =>
