@@ -36,6 +36,8 @@ internal sealed class CommandServer(
 
     private Reply? Serve(CommandOrigin caller, BucketCommand command, long sinceTicks)
     {
+        // The other owners have continued without this node, so whatever it stores may be outdated.
+        if (turn.Placement.Withdrawn.Contains(turn.Self)) return OwnerRejections.NotOwner;
         // The caller has its reply by now, which may be a rejection of another copy of the command. So the change must not be made anymore.
         var timeout = turn.Settings.CommandTimeout + command.ServiceTime + command.TransferTime;
         if (!command.IsRead && turn.Now.Since(sinceTicks) >= timeout) return archiveGate.RejectAsBusy(command);

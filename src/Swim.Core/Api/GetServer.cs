@@ -39,6 +39,12 @@ internal sealed class GetServer(TurnContext turn, CellStore store, ReplicationAc
     public void Reevaluate(WorkflowId workflow)
     {
         if (_waits.Of(workflow) is not { } waits || !turn.MayServeReads(Buckets.BucketOf(workflow.Place))) return;
+        if (turn.Placement.Withdrawn.Contains(turn.Self))
+        {
+            RejectAll(workflow, static _ => OwnerRejections.NotOwner);
+            return;
+        }
+
         if (_hiddenOutcomes.ContainsKey(workflow) && store.Find(workflow)?.Run?.Outcome.IsTerminal() != true)
             _hiddenOutcomes.Remove(workflow);
         if (store.Find(workflow)?.Observer is DerivedRun { IsIdleJob: true } && !MayNeedEarlyReply(waits)) return;

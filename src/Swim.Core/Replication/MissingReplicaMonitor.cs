@@ -7,7 +7,8 @@ namespace Swim.Core.Replication;
 /// each such member, the likely cause and the remedy.
 /// </summary>
 internal sealed class MissingReplicaMonitor(
-    TurnContext turn, ReplicationAcks acks, ClockMonitor clock, MissingBucketTracker missingBuckets, RepairedPeerTracker repairedPeers)
+    TurnContext turn, ReplicationAcks acks, ClockMonitor clock, MissingBucketTracker missingBuckets, RepairedPeerTracker repairedPeers,
+    WithdrawalDecider withdrawal)
 {
     private const int NamedMembersMax = 5;
     private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(30);
@@ -28,12 +29,13 @@ internal sealed class MissingReplicaMonitor(
         var troubled = acks.TakeSilentPeers();
         troubled.UnionWith(
             placement.OtherHolders.Where(placement.IsDown).Concat(clock.ReadOnlyMembers).Concat(missingBuckets.ByMember.Keys));
-        troubled.UnionWith(repairedPeers.Unrepaired);
+        troubled.UnionWith(placement.Withdrawn.Except([turn.Self]));
+        if (!withdrawal.IsWithdrawn) troubled.UnionWith(repairedPeers.Unrepaired);
         troubled.RemoveWhere(member => placement.Find(member) is null || placement.HasLeft(member));
         _troubledSinceByMember =
             troubled.ToDictionary(static member => member, member => _troubledSinceByMember.GetValueOrDefault(member, turn.Now.Ticks));
         var overdue = troubled.Where(member => turn.Now.Since(_troubledSinceByMember[member]) >= ReportDelay).ToList();
-        Report = overdue.Count == 0 ? null : string.Join(' ', Describe(overdue));
+        Report = overdue.Count == 0 ? withdrawal.Report : string.Join(' ', Describe(overdue).Prepend(withdrawal.Report).OfType<string>());
     }
 
     private IEnumerable<string> Describe(List<NodeId> members)
@@ -55,6 +57,8 @@ internal sealed class MissingReplicaMonitor(
         }
 
         if (turn.Placement.IsDown(member)) return $"is down. Start it, or if it is gone for good, remove it {DescribeRemoval(member)}.";
+        if (turn.Placement.Withdrawn.Contains(member))
+            return "stores no new work, because it ran out of memory or disk space. Its own health says what to do.";
         if (clock.ReadOnlyMembers.Contains(member))
             return "stores nothing, because its disk is full or its clock is wrong. Its own health says which.";
         return missingBuckets.ByMember.ContainsKey(member)

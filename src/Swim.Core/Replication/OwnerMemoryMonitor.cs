@@ -45,8 +45,9 @@ internal sealed record MemoryFull(bool IsFull, long HeldBytes, long Bytes) : Not
 
 /// <summary>
 /// Decides whether the owners of a bucket have enough memory for more data. A replica can't reject a push, so it sends a
-/// <c>MemoryReport</c> to the nodes that push to it, and each writer applies the limits of the fullest owner. This class does both: it
-/// reports this node's usage, and it checks new data against all reports. See docs/internals/state.md.
+/// <c>MemoryReport</c> to the nodes that push to it, and each writer applies the limits of the fullest acting owner. This class does
+/// both: it reports this node's usage, and it checks new data against all reports. An owner that the others can do without withdraws
+/// instead of holding them back (<see cref="WithdrawalDecider"/>). See docs/internals/state.md.
 /// </summary>
 internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
 {
@@ -71,6 +72,14 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
     public bool IsDiskShort { get => store.History.IsDiskNearlyFull; set => store.History.IsDiskNearlyFull = value; }
 
     public OverdraftTracker Overdraft { get; } = new(store);
+
+    /// <summary>The room that this node has for new work.</summary>
+    public Room Room => IsDiskShort ? Room.None
+        : HeldBytes < RecoveredBytes || Usage.LongLivedBytes < RecoveredBytes ? Room.Ample
+        : LocalReport.RejectsWorkflow(0) ? Room.None : Room.Scarce;
+
+    // Usage fluctuates as workflows finish, so a full node counts as recovered only with a margin.
+    private long RecoveredBytes => Shares.RefusesAt / 10 * 9;
 
     private MemoryShares Shares => store.Resources.Shares;
 
@@ -98,10 +107,12 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
     /// </summary>
     public string? DescribeShortage()
     {
+        if (turn.Placement?.NeededOwners is [var needed, ..]) return WithdrawnRejection(needed).Message;
         if (HasAmpleMemory(0) && !IsDiskShort) return null;
         var peers = _reportsByPeer.Select(static peer => (peer.Key, peer.Value.Report));
         foreach (var (node, report) in peers.Prepend((turn.Self, LocalReport)))
         {
+            if (turn.Placement?.Withdrawn.Contains(node) == true) continue;
             if (report.IsDiskShort) return DiskFullRejection(node).Message;
             if (report.RejectsWorkflow(0) || report.Pressure >= MemoryPressure.Throttled) return DescribeFullOwner((node, report));
         }
@@ -111,7 +122,7 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
 
     /// <summary>Returns the rejection for a new workflow of this size, or null if all owners have the capacity.</summary>
     public Refused? ValidateNewWorkflow(int bucket, long bytes) =>
-        HasAmpleMemory(bytes) && !IsDiskShort ? null : FindNewWorkflowRejection(bucket, bytes);
+        HasAmpleMemory(bytes) && !IsDiskShort && turn.Placement.Withdrawn.Count == 0 ? null : FindNewWorkflowRejection(bucket, bytes);
 
     // This is the fast path. Usually no other owner has sent a report, and this node is far from every threshold.
     private bool HasAmpleMemory(long bytes) =>
@@ -121,6 +132,7 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
     {
         if (FindOwner(bucket, static owner => owner.IsDiskShort) is var (shortOfDisk, _)) return DiskFullRejection(shortOfDisk);
         if (FindOwner(bucket, owner => owner.RejectsWorkflow(bytes)) is { } full) return MemoryFullRejection(full);
+        if (turn.Placement.FindNeededOwner(bucket) is { } needed) return WithdrawnRejection(needed);
         return FindOwner(bucket, static owner => owner.IsMakingRoom) is var (busy, _) ? BusyRejection(busy) : null;
     }
 
@@ -200,6 +212,9 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
         if (ShouldReport && (isNew || Math.Abs(HeldBytes - _reportedBytes) >= Shares.GrowthStep)) SendReports();
     }
 
+    /// <summary>Sends a report to a peer, whether or not it pushes to this node.</summary>
+    public void ReportTo(NodeId peer) => turn.Send(peer, LocalReport);
+
     public void OnReport(NodeId from, MemoryReport report) => _reportsByPeer[from] = (report, turn.Now.After(ReportLifetime));
 
     /// <summary>
@@ -214,8 +229,7 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
         if (ShouldReport) SendReports();
         if (LocalReport.IsThrottled || _reportsByPeer.Values.Any(static other => other.Report.IsThrottled)) Overdraft.Recount();
         else Overdraft.Clear();
-        // Usage fluctuates as workflows finish, so recovery is reported only with a margin.
-        var isFull = _wasFull ? HeldBytes >= Shares.RefusesAt / 10 * 9 : store.Resources.IsMemoryFull && !IsFreeingMemory;
+        var isFull = _wasFull ? HeldBytes >= RecoveredBytes : store.Resources.IsMemoryFull && !IsFreeingMemory;
 
         // The argument also updates `_wasFull`.
         if (isFull != _wasFull) turn.Outbox.Notify(new MemoryFull(_wasFull = isFull, HeldBytes, Shares.Bytes));
@@ -244,6 +258,15 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
         }
 
         return null;
+    }
+
+    private Refused WithdrawnRejection(NodeId node)
+    {
+        var report = node == turn.Self ? LocalReport : _reportsByPeer.GetValueOrDefault(node).Report;
+        var rejection = report is { IsDiskShort: true } ? DiskFullRejection(node)
+            : report is { Pressure: >= MemoryPressure.Moderate } ? MemoryFullRejection((node, report))!
+            : new Refused(RefusalReason.ResourceExhausted, "BUSY", $"{turn.Placement.NameOf(node)} ran out of room, and hasn't caught up.");
+        return rejection with { Message = $"{rejection.Message} Too few other owners are up to take its place: see 'swim members'." };
     }
 
     private Refused DiskFullRejection(NodeId node) => new(

@@ -4,10 +4,10 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication;
 
 /// <summary>
-/// Delays planning in the buckets that this node takes over from a planner that has gone down. A bucket's planner is the owner that
-/// schedules its workflows. The old planner's last writes may have reached only some other owner, so this node first fetches them in a
-/// repair exchange with each remaining owner. It waits for at most <see cref="ReplicaSettings.ReadyTimeout"/>, and serves commands in the
-/// meantime.
+/// Delays planning in the buckets that this node takes over from a planner that has gone down or has withdrawn. A bucket's planner is the
+/// owner that schedules its workflows. The old planner's last writes may have reached only some other owner, so this node first fetches
+/// them in a repair exchange with each owner that is up. It waits for at most <see cref="ReplicaSettings.ReadyTimeout"/>, and serves
+/// commands in the meantime.
 /// </summary>
 internal sealed class PlannerTakeover(TurnContext turn)
 {
@@ -19,19 +19,19 @@ internal sealed class PlannerTakeover(TurnContext turn)
     public bool IsInProgress(int bucket) => _awaitedOwners.Count > 0 && _buckets.Contains(bucket);
 
     /// <summary>
-    /// Starts a takeover for each bucket whose planner has gone down. Returns the owners with which the caller must open an exchange.
+    /// Starts a takeover for each bucket whose planner has become absent. Returns the owners with which the caller must open an exchange.
     /// </summary>
     public SortedSet<NodeId> OnPlacement(PlacementView previous)
     {
         var current = turn.Placement;
         var owners = new SortedSet<NodeId>();
-        if (!previous.LivePeers.Any(current.IsDown)) return owners;
+        if (!previous.LivePeers.Except(previous.Withdrawn).Any(current.IsAbsent)) return owners;
         for (var bucket = 0; bucket < Buckets.Count; bucket++)
         {
-            if (!current.Plans(bucket) || previous.ActingOwners(bucket) is not [var planner, .. var others] || !current.IsDown(planner))
+            if (!current.Plans(bucket) || previous.ActingOwners(bucket) is not [var planner, ..] before || !current.IsAbsent(planner))
                 continue;
             _buckets.Add(bucket);
-            owners.UnionWith(others.Where(owner => owner != turn.Self && !current.IsDown(owner)));
+            owners.UnionWith(before.Where(owner => owner != turn.Self && !current.IsDown(owner)));
         }
 
         _awaitedOwners.UnionWith(owners);

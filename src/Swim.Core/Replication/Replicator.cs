@@ -25,6 +25,7 @@ namespace Swim.Core.Replication;
 /// <item>Handoff (<c>Handoff</c>) gives away the buckets that this node no longer owns, and drops them once every owner has them.</item>
 /// <item>Garbage collection (<c>GarbageCollector</c>) deletes expired workflows. It relies on completed repairs for its horizon, the time
 /// up to which this node has every member's writes. A bucket's low-water mark then keeps deleted workflows from returning.</item>
+/// <item>Withdrawal (<c>WithdrawalDecider</c>) suspends push and repair for an owner that has run out of memory or disk space.</item>
 /// <item>Consensus (<c>Proposer</c>) is built on push and repair, and is used only for the journals of workflow methods.
 /// <c>JournalAgreement</c> creates its components.</item>
 /// </list>
@@ -50,6 +51,9 @@ internal sealed class Replicator
     private readonly RepairResponder _responder;
     private readonly GossipHandler _gossip;
     private readonly MissingBucketTracker _missingBuckets;
+    private readonly WithdrawalDecider _withdrawal;
+    private readonly WithdrawnPeerTracker _withdrawnPeers;
+    private readonly DeletionFetcher _deletions;
     private readonly PeerLivenessTracker _peers = new();
     private long _nextRareSweepTicks;
 
@@ -74,7 +78,10 @@ internal sealed class Replicator
         Refusals = new RefusalTracker(turn, store, InitialSync, HasRepairedWith);
         Takeover = new PlannerTakeover(turn);
         _missingBuckets = new MissingBucketTracker(turn, InitialSync);
-        MissingReplicas = new MissingReplicaMonitor(turn, Acks, Clock, _missingBuckets, RepairedPeers);
+        _withdrawal = new WithdrawalDecider(turn, store, _memory, InitialSync);
+        _withdrawnPeers = new WithdrawnPeerTracker(turn, store);
+        _deletions = new DeletionFetcher(turn, store, Intake);
+        MissingReplicas = new MissingReplicaMonitor(turn, Acks, Clock, _missingBuckets, RepairedPeers, _withdrawal);
         var supplier = new CellSupplier(turn, store) { IsPeerFull = _memory.IsTooFullToCopy };
         Repairer = new Repairer(turn, store, supplier, InitialSync, Acks, Refusals);
         RolloutReadiness = new RolloutReadiness(turn, Readiness, InitialSync, _missingBuckets, Repairer);
@@ -142,10 +149,14 @@ internal sealed class Replicator
     public bool SweepsRarely { get; set; }
 
     /// <summary>
-    /// Adds to a placement what the members have announced: which of them can't write, and which are still copying buckets.
+    /// Adds to a placement what the members have announced: which of them can't write, have withdrawn, or are still copying buckets.
     /// </summary>
-    public PlacementView ApplyPeerStatus(PlacementView placement) =>
-        placement.WithOff(Clock.ReadOnlyMembers).WithMissingBuckets(_missingBuckets.ByMember);
+    public PlacementView ApplyPeerStatus(PlacementView placement)
+    {
+        var withdrawn = _withdrawnPeers.MembersIn(placement);
+        return placement.WithOff(Clock.ReadOnlyMembers).WithMissingBuckets(_missingBuckets.ByMember)
+            .WithWithdrawn(_withdrawal.IsWithdrawn ? withdrawn.Append(_turn.Self) : withdrawn);
+    }
 
     /// <summary>Records an announcement that arrives while the disk is full. It takes effect with the next placement.</summary>
     public void OnMissingBucketsWhileDiskIsFull(NodeId from, BucketsLacked missing) => _missingBuckets.Update(from, missing.Buckets);
@@ -181,6 +192,7 @@ internal sealed class Replicator
         // Until this node has exchanged state with some peer, it treats each newly reachable set of members as it would at startup.
         var isStarting = previous is null || (!Readiness.HasExchanged && (previous.Map != placement.Map || returned.Count > 0));
         var awaited = isStarting ? placement.LivePeers.ToList() : returned;
+        _withdrawal.OnPlacement();
         _missingBuckets.Retract(awaited.Union(newPeers));
         if (Readiness.FirstContact.Update()) OnFirstContactOver();
         if (previous is null) Start(isAlone: awaited.Count == 0);
@@ -237,6 +249,8 @@ internal sealed class Replicator
     public void OnTickBeforePlanning()
     {
         if (Readiness.FirstContact.Update()) OnFirstContactOver();
+        if (_withdrawnPeers.OnTick()) ApplyWithdrawals();
+        if (Repairer.IsSuspended) OnTickWhileSuspended();
         InitialSync.ExpireWaits();
         FinishInitialSyncs();
         while (Intake.TryTakeDue(out var from, out var message)) OnMessage(from, message);
@@ -271,6 +285,7 @@ internal sealed class Replicator
     /// <summary>Applies the consequences of the exchanges and handoffs that this turn has completed. It runs before planning.</summary>
     public void ProcessCompletions()
     {
+        UpdateWithdrawal();
         PropagateEvents();
         FinishInitialSyncs();
     }
@@ -312,11 +327,21 @@ internal sealed class Replicator
             case PeerBatch batch:
                 foreach (var part in batch.Messages) OnMessage(from, part);
                 break;
+            case GossipCells gossip when _withdrawal.IsWithdrawn:
+                _gossip.OnGossip(from, new GossipCells([.. gossip.Rumours.Where(static rumor => rumor.Frame.Bucket == Buckets.System)]));
+                break;
             case GossipCells gossip:
                 _gossip.OnGossip(from, gossip);
                 break;
             case MemoryReport report:
                 _memory.OnReport(from, report);
+                break;
+            case RoomRequest request:
+                _withdrawnPeers.OnRequest(from, request, _withdrawal.OfferedRoom);
+                ApplyWithdrawals();
+                break;
+            case RoomResponse response:
+                _withdrawal.OnResponse(from, response);
                 break;
             case BucketsLacked missing:
                 if (_missingBuckets.Update(from, missing.Buckets)) OnMissingBucketsChanged();
@@ -335,6 +360,9 @@ internal sealed class Replicator
             case RepairAsk request:
                 Intake.RejectPurged(from, request);
                 _responder.OnPageRequest(from, request);
+                break;
+            case RepairCells cells when DeletionFetcher.IsResponse(cells):
+                _deletions.OnResponse(from, cells);
                 break;
             case RepairCells cells:
                 var before = Intake.TooFarAheadCount;
@@ -457,7 +485,9 @@ internal sealed class Replicator
 
         if (isComplete) Collector.OnRepairCompleted(peer, exchange.Ring, exchange.AsOfMs);
         if (isComplete && !exchange.IsPartial) InitialSync.SilentMembers.Remove(peer);
-        if (isComplete && !exchange.IsPartial) RolloutReadiness.OnRepairCompleted(peer, exchange.Ring);
+        // A node without room would otherwise hold up the deployment that gives it more, and would lose its clients.
+        if ((isComplete || exchange.HasSkippedBuckets) && !exchange.IsPartial) RolloutReadiness.OnRepairCompleted(peer, exchange.Ring);
+        if (isComplete && !exchange.IsPartial) _withdrawal.OnRepairCompleted(peer);
         if (isComplete && !exchange.IsPartial) RepairedPeers.OnRepairCompleted(peer, exchange.Ring);
         if (isComplete && !exchange.IsPartial) _listener.OnRepairCompleted(peer, exchange.Ring);
         if (!exchange.IsPartial && Readiness.OnExchangeFinished(peer, _turn.Placement.IsDown(peer))) BecomeReady();
@@ -499,11 +529,57 @@ internal sealed class Replicator
         _listener.OnPlannerRoleChanged();
     }
 
+    private void UpdateWithdrawal()
+    {
+        var (previous, wasWithdrawn) = (_withdrawal.State, _withdrawal.IsWithdrawn);
+        _withdrawal.Update();
+        if (_withdrawal.State == previous) return;
+        if (_withdrawal.IsWithdrawn != wasWithdrawn)
+        {
+            if (wasWithdrawn) RestartSyncs();
+            ApplyWithdrawals();
+            // The next planner starts as soon as it gets the announcement, so it must have this node's writes first.
+            Commit();
+            _withdrawal.SendRequests();
+            _turn.Outbox.Notify(new WithdrawalChanged(_withdrawal.IsWithdrawn));
+        }
+
+        _deletions.Reset();
+        Repairer.SetSuspended(_withdrawal.State == Participation.Suspended);
+        if (Repairer.IsSuspended) return;
+        // After a return, these exchanges follow the announcement. So the peers have stopped planning here when they respond.
+        foreach (var peer in _turn.Placement.LivePeers) Repairer.Reopen(peer);
+    }
+
+    // The other owners have kept writing since the last repair, so this node serves and plans nothing until it has repaired once more.
+    private void RestartSyncs()
+    {
+        for (var bucket = 0; bucket < Buckets.Count; bucket++) InitialSync.Restart(bucket);
+    }
+
+    private void ApplyWithdrawals()
+    {
+        var previous = _turn.Placement;
+        _turn.SetPlacement(ApplyPeerStatus(previous));
+        if (ReferenceEquals(previous, _turn.Placement)) return;
+        foreach (var peer in Takeover.OnPlacement(previous)) Repairer.Reopen(peer);
+        _listener.OnPlannerRoleChanged();
+    }
+
+    // No copy can finish now. The buckets are synchronized again when the node returns.
+    private void OnTickWhileSuspended()
+    {
+        foreach (var peer in InitialSync.Awaited.ToList()) InitialSync.GiveUp(peer);
+        _deletions.OnTick();
+    }
+
     private void OnPush(NodeId from, PushCells push)
     {
         for (var at = 0; at < push.Frames.Count; at++)
         {
             var frame = push.Frames[at];
+            // The sender is about to learn of the withdrawal, and then no longer waits for an acknowledgment.
+            if (_withdrawal.IsWithdrawn && frame.Bucket != Buckets.System) continue;
             _store.CloseRecordIfLarge();
             if (Intake.TryMerge(from, frame)) Acknowledge(from, frame);
         }
@@ -544,6 +620,8 @@ internal sealed class Replicator
             return;
         }
 
+        _withdrawal.OnFetched(cells.Frame);
+
         // `Pause` has the system cells that pause the cluster. They are merged first, so that restored workflows never arrive without them.
         if (cells.Pause is { } pause && !Intake.TryMerge(from, pause, () => cells)) return;
         if (!Intake.TryMerge(
@@ -551,7 +629,8 @@ internal sealed class Replicator
             return;
 
         // A new owner, or the recipient of a handoff, adopts the sender's low-water mark together with the data.
-        var isCopy = InitialSync.IsInProgress(cells.Frame.Bucket) || !_turn.Placement.Holds(from, cells.Frame.Bucket);
+        var isCopy = InitialSync.IsInProgress(cells.Frame.Bucket) || _withdrawal.IsWithdrawn
+            || !_turn.Placement.Holds(from, cells.Frame.Bucket);
         if (isCopy && cells is { Last: true, Frame.Context: { } seen })
             Collector.OnBucketCopied(cells.Frame.Bucket, cells.LowWaterMark, seen);
         Collector.OnLowWaterMarkOffered(cells.Frame.Bucket, cells.LowWaterMark);

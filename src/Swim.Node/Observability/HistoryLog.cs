@@ -26,11 +26,11 @@ internal sealed partial class HistoryLog(ILogger logger)
     public partial void Lost(int count, int bucket);
 
     /// <summary>
-    /// The disk is nearly full, and new workflows are rejected. <see href="docs/operations/troubleshooting.md#the-disk-is-full">Free disk
-    /// space</see>.
+    /// The disk is nearly full, and the node stores no new workflows.
+    /// <see href="docs/operations/troubleshooting.md#the-disk-is-full">Free disk space</see>.
     /// </summary>
-    [LoggerMessage(1053, LogLevel.Error, "The disk has only {FreeMib} MiB left: new workflows are refused. Delete ended ones, lower the "
-        + "retention, or add space")]
+    [LoggerMessage(1053, LogLevel.Error, "The disk has only {FreeMib} MiB left: this node stores no new workflows. Delete finished ones, "
+        + "lower the retention, or add space")]
     public partial void DiskShort(long freeMib);
 
     /// <summary>Disk space is available, and new workflows are accepted again.</summary>

@@ -47,16 +47,29 @@ internal sealed partial class LimitLog(ILogger logger)
     public partial void RateStartsNotRestored(string reason);
 
     /// <summary>
-    /// Memory is full, and new workflows are rejected. <see href="docs/operations/troubleshooting.md#memory-is-full">Free memory</see>.
+    /// Memory is full, and the node stores no new workflows.
+    /// <see href="docs/operations/troubleshooting.md#memory-is-full">Free memory</see>.
     /// </summary>
-    [LoggerMessage(1045, LogLevel.Error, "Workflows take {HeldMib} of {Mib} MiB of memory: new ones are rejected. If there is a "
-        + "backlog, add workers or resume paused pools. Otherwise, delete finished workflows or lower the retention. "
+    [LoggerMessage(1045, LogLevel.Error, "Workflows take {HeldMib} of {Mib} MiB of memory: this node stores no new ones. If there "
+        + "is a backlog, add workers or resume paused pools. Otherwise, delete finished workflows or lower the retention. "
         + "In either case, you can give the node more memory")]
     public partial void MemoryFull(long heldMib, long mib);
 
     /// <summary>Memory is available, and new workflows are accepted again.</summary>
     [LoggerMessage(1046, LogLevel.Information, "Workflows take {HeldMib} of {Mib} MiB of memory: new ones are accepted again")]
     public partial void MemoryHasRoom(long heldMib, long mib);
+
+    /// <summary>
+    /// The node is short of memory or disk space, so
+    /// <see href="docs/operations/node.md#when-one-node-runs-out-of-room">the other owners continue without it</see>.
+    /// </summary>
+    [LoggerMessage(1320, LogLevel.Warning, "This node is short of memory or disk space, so the other owners run its workflows and store "
+        + "new ones without it. It catches up when it has room again")]
+    public partial void Withdrawn();
+
+    /// <summary>The node has caught up after running out of room, and stores its workflows again.</summary>
+    [LoggerMessage(1321, LogLevel.Information, "This node has caught up with the other owners, and stores its workflows again")]
+    public partial void Returned();
 
     /// <summary>
     /// This version of .NET lacks a private member that Swim reads, so a full heap may abort the process. Update Swim, or use a

@@ -89,6 +89,8 @@ internal sealed partial class NodeLog(ILogger logger)
             case ClustersJoined: ClustersMerged(); break;
             case UnfinishedWorkflowDeleted m: Work.DeletedUnfinished(m.Workflow, m.From); break;
             case WorkflowSetAside m: Work.SetAside(m.Workflow); break;
+            case WithdrawalChanged { IsWithdrawn: true }: Limits.Withdrawn(); break;
+            case WithdrawalChanged: Limits.Returned(); break;
             case MemoryFull { IsFull: true } m: Limits.MemoryFull(m.HeldBytes >> 20, m.Bytes >> 20); break;
             case MemoryFull m: Limits.MemoryHasRoom(m.HeldBytes >> 20, m.Bytes >> 20); break;
             case HistoryFailed m: History.Failed(m.Reason); break;

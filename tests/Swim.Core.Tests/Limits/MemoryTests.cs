@@ -42,8 +42,8 @@ public sealed class MemoryTests
     [Fact]
     public void A_node_that_rejects_new_work_names_the_owner_that_is_short_of_disk_space()
     {
-        var nodes = Cluster(static _ => 4_096 * Mib);
-        var (writer, owner) = (nodes.Replicas[new NodeId(1)], nodes.Replicas[new NodeId(3)]);
+        var nodes = new KernelCluster(2);
+        var (writer, owner) = (nodes.Replicas[new NodeId(1)], nodes.Replicas[new NodeId(2)]);
         for (var job = 0; job < 20; job++) End(nodes, Submit(nodes, $"k{job}", Small));
         Assert.Null(writer.OverloadReason);
 
@@ -59,19 +59,19 @@ public sealed class MemoryTests
 
     [Fact]
     [Trait("Speed", "Long")]
-    public void A_full_owner_has_new_work_refused_until_something_is_deleted()
+    public void A_full_owner_of_two_has_new_work_rejected_until_something_is_deleted()
     {
-        var nodes = Cluster(static node => node == 3 ? 64 * Mib : 4_096 * Mib);
+        var nodes = new KernelCluster(2, adjust: static (node, usual) => usual with { MemoryBytes = node == 2 ? 64 * Mib : 4_096 * Mib });
         var stored = Fill(nodes, out var refusal);
 
         Assert.Equal((RefusalReason.ResourceExhausted, "MEMORY_FULL"), (refusal.Reason, refusal.Code));
-        Assert.Contains("of the 64 MiB of memory of n3. Ended ones stay for the retention of 7d",
+        Assert.Contains("of the 64 MiB of memory of n2. Ended ones stay for the retention of 7d",
             refusal.Message, StringComparison.Ordinal);
-        Assert.InRange(Held(nodes, 3), 32 * Mib, 35 * Mib);
+        Assert.InRange(Held(nodes, 2), 32 * Mib, 35 * Mib);
         nodes.RunFor(2_000);
         Assert.Single(nodes.Notices.OfType<MemoryFull>(), static notice => notice.IsFull);
         Assert.Equal(WorkflowState.Succeeded, End(nodes, stored[0]).State);
-        Assert.All(nodes.Replicas.Values, static node => Assert.Contains("memory of n3", node.OverloadReason, StringComparison.Ordinal));
+        Assert.All(nodes.Replicas.Values, static node => Assert.Contains("memory of n2", node.OverloadReason, StringComparison.Ordinal));
 
         foreach (var id in stored.Take(10)) Assert.IsType<Operated>(nodes.Ask(1, new DeleteCommand("default", id)));
         nodes.RunFor(2_000);

@@ -23,7 +23,7 @@ internal static class Coverage
         nameof(KeyYielded), nameof(AttemptLost), nameof(AttemptPreempted), nameof(BreakerMoved), nameof(RollbackBegun),
         nameof(RollbackDetected), nameof(HistoryFileDamaged), nameof(ClockIsOff), nameof(StampsAreAhead), nameof(CopyLacksMemory),
         nameof(ClustersJoined), nameof(TimersMerged), nameof(AdmissionRejected), nameof(AcknowledgmentVetoed),
-        nameof(AcknowledgedWithoutCopies), nameof(LinkBroke),
+        nameof(AcknowledgedWithoutCopies), nameof(LinkBroke), nameof(WithdrawalChanged),
     ];
 
     public static IReadOnlyList<string> All { get; } = [.. Enum.GetNames<Feature>(), .. Faults, .. Notices];

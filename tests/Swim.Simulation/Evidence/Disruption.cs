@@ -44,7 +44,7 @@ internal enum Disruption
     /// <summary>Workflows take a quarter of its memory, which is the lowest limit at which a task can fail.</summary>
     MemoryPressure = 1 << 12,
 
-    /// <summary>Its disk is nearly full, so it rejects new work.</summary>
+    /// <summary>Its disk is nearly full, so it stores no new work.</summary>
     DiskShort = 1 << 13,
 
     /// <summary>Everything that can keep nodes from hearing each other in time.</summary>

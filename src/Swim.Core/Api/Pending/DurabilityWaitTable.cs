@@ -125,8 +125,8 @@ internal sealed class DurabilityWaitTable(TurnContext turn, CellStore store, Rep
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                level >= wait.Level || turn.Now.Ticks >= wait.Deadline || turn.Placement.LiveMembers != turn.Placement.Map.Members.Length,
-                "a write is acknowledged with too few copies only after a timeout or while a member is down");
+                level >= wait.Level || turn.Now.Ticks >= wait.Deadline || turn.Placement.HasAbsentMembers,
+                "a write is acknowledged with too few copies only after a timeout or while a member is absent");
         }
 
         if (wait.PreparedReply is Refused && level < wait.Level) turn.Outbox.Notify(new KeyUnconfirmed(wait.Id));

@@ -31,7 +31,7 @@ internal sealed class ParkedCommandTable(TurnContext turn, CellStore store)
     public void Reevaluate(WorkflowId id)
     {
         if (_waits.Of(id) is not { } waits || !turn.MayServeReads(Buckets.BucketOf(id.Place))) return;
-        var run = store.Find(id) is { Method: not null } found ? found : null;
+        var run = store.Find(id) is { Method: not null } found && !turn.Placement.Withdrawn.Contains(turn.Self) ? found : null;
         using var subjectScope = store.CurrentWork.BeginScope(new Subject(run?.RootId ?? id));
         var progress = run is null ? default : ProgressOf(run);
         waits.RemoveAll(parked =>

@@ -21,6 +21,7 @@ internal sealed class PlacementView
     private readonly Dictionary<NodeId, MemberRecord> _byId;
     private SortedSet<NodeId> _readOnlyMembers = [];
     private SortedSet<NodeId> _flapping = [];
+    private SortedSet<NodeId> _withdrawn = [];
     private IReadOnlyDictionary<NodeId, BucketSet> _missingBucketsByMember = NoMissingBuckets;
 
     private PlacementView(NodeId self, MembersSnapshot members, BucketMap map, Connectivity? connectivity = null)
@@ -131,6 +132,46 @@ internal sealed class PlacementView
     }
 
     /// <summary>
+    /// Returns a placement in which the given members have withdrawn for lack of room. Their replicas fall behind, so they are never acting
+    /// owners, even if no other owner is up.
+    /// </summary>
+    public PlacementView WithWithdrawn(IEnumerable<NodeId> members)
+    {
+        SortedSet<NodeId> set = [.. members.Where(member => !IsDown(member))];
+        if (set.SetEquals(_withdrawn)) return this;
+        var copy = Copy(_readOnlyMembers, _flapping);
+        copy._withdrawn = set;
+        return copy;
+    }
+
+    /// <summary>The members that are up, but have withdrawn for lack of room, ordered by ID.</summary>
+    public IReadOnlySet<NodeId> Withdrawn => _withdrawn;
+
+    /// <summary>Returns true if the member is down or has withdrawn, so that it stores no new writes.</summary>
+    public bool IsAbsent(NodeId node) => IsDown(node) || _withdrawn.Contains(node);
+
+    /// <summary>True if some member on the ring is down or has withdrawn.</summary>
+    public bool HasAbsentMembers => LiveMembers != Map.Members.Length || _withdrawn.Count > 0;
+
+    /// <summary>Returns a withdrawn home owner if the remaining ones are no majority, or else null.</summary>
+    public NodeId? FindNeededOwner(int bucket)
+    {
+        if (_withdrawn.Count == 0) return null;
+        var (present, withdrawn) = (0, (NodeId?)null);
+        foreach (var owner in Map.HomeOwners(bucket))
+        {
+            if (_withdrawn.Contains(owner)) withdrawn ??= owner;
+            else if (!IsDown(owner)) present++;
+        }
+
+        return 2 * present > Map.HomeOwners(bucket).Length ? null : withdrawn;
+    }
+
+    /// <summary>The results of <see cref="FindNeededOwner"/> for all buckets.</summary>
+    public IReadOnlyList<NodeId> NeededOwners => field ??=
+        _withdrawn.Count == 0 ? [] : [.. Enumerable.Range(0, Buckets.Count).Select(FindNeededOwner).OfType<NodeId>().Distinct()];
+
+    /// <summary>
     /// Returns a placement in which the given members are still copying the given buckets. They remain acting owners of those buckets, but
     /// rank behind the home owners that have a complete copy.
     /// </summary>
@@ -141,6 +182,7 @@ internal sealed class PlacementView
             {
                 _readOnlyMembers = _readOnlyMembers,
                 _flapping = _flapping,
+                _withdrawn = _withdrawn,
                 _missingBucketsByMember = missingBuckets,
             };
 
@@ -148,6 +190,7 @@ internal sealed class PlacementView
     {
         _readOnlyMembers = off,
         _flapping = flapping,
+        _withdrawn = _withdrawn,
         _missingBucketsByMember = _missingBucketsByMember,
     };
 
@@ -174,8 +217,8 @@ internal sealed class PlacementView
     public bool IsDown(NodeId node) =>
         node != Self && (!(_byId.TryGetValue(node, out var member) && member.IsLive) || Connectivity.Separates(Self, node));
 
-    /// <summary>Returns true if the member is up, and has neither a full disk nor a wrong clock.</summary>
-    internal bool CanWrite(NodeId node) => !IsDown(node) && !_readOnlyMembers.Contains(node);
+    /// <summary>Returns true if the member is up, hasn't withdrawn, and has neither a full disk nor a wrong clock.</summary>
+    internal bool CanWrite(NodeId node) => !IsAbsent(node) && !_readOnlyMembers.Contains(node);
 
     /// <summary>Gets the members that are known to have left permanently.</summary>
     public IEnumerable<NodeId> LeftMembers =>
@@ -222,8 +265,8 @@ internal sealed class PlacementView
     {
         var acting = _readOnlyMembers.Count == 0
             ? []
-            : Map.ActingOwners(bucket, node => IsDown(node) || _readOnlyMembers.Contains(node), LiveMembers);
-        if (acting.Length == 0) acting = Map.ActingOwners(bucket, IsDown, LiveMembers);
+            : Map.ActingOwners(bucket, node => !CanWrite(node), LiveMembers);
+        if (acting.Length == 0) acting = Map.ActingOwners(bucket, IsAbsent, LiveMembers);
         if (!Connectivity.IsWhole) acting = [.. acting.OrderBy(owner => !Map.IsHomeOwner(bucket, owner)).ThenBy(Connectivity.RankOf)];
         if (_missingBucketsByMember.Count == 0 || bucket == Buckets.System || !acting.Any(IsMissingBucket)) return acting;
 
@@ -236,12 +279,12 @@ internal sealed class PlacementView
     /// <summary>Returns true if this node is one of the bucket's <see cref="ActingOwners"/>.</summary>
     public bool Acts(int bucket) => Array.IndexOf(ActingOwners(bucket), Self) >= 0;
 
-    /// <summary>Returns true if every home owner of the bucket is down.</summary>
+    /// <summary>Returns true if every home owner of the bucket is down or has withdrawn.</summary>
     public bool IsOrphan(int bucket)
     {
         foreach (var home in Map.HomeOwners(bucket))
         {
-            if (!IsDown(home)) return false;
+            if (!IsAbsent(home)) return false;
         }
 
         return true;

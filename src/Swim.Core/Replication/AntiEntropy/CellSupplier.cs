@@ -16,10 +16,11 @@ internal sealed class CellSupplier(TurnContext turn, CellStore store)
     /// <summary>
     /// Sends the cells whose writes aren't in <paramref name="remoteContext"/>, and the cells whose digests are in
     /// <paramref name="extraDigests"/>. Returns false if they exceed one message, if some may be archived, or if the peer is full. In those
-    /// cases, a <c>RepairNudge</c> tells the peer to request them instead.
+    /// cases, a <c>RepairNudge</c> tells the peer to request them instead. A peer that has withdrawn is sent nothing.
     /// </summary>
     public bool TrySupply(NodeId to, Bucket bucket, DotContext remoteContext, IReadOnlyCollection<ulong> extraDigests)
     {
+        if (bucket.Number != Buckets.System && turn.Placement.Withdrawn.Contains(to)) return false;
         var digests = extraDigests.ToHashSet();
         var bytes = 0;
         var cells = (digests.Count > 0 ? bucket.CellsAndTombstones : bucket.CellsNotSeenBy(remoteContext))

@@ -100,6 +100,20 @@ internal sealed class RepairExchange(long number, ulong root)
         return repair;
     }
 
+    /// <summary>True if buckets that differ were left out, so that the exchange can't count as complete.</summary>
+    public bool HasSkippedBuckets { get; private set; }
+
+    /// <summary>Gives up all queued and pending buckets, except the system bucket.</summary>
+    public void SkipWorkflowBuckets()
+    {
+        foreach (var bucket in Queue.Keys.Reverse().Concat(Pending.Keys).Where(static bucket => bucket != Buckets.System).ToList())
+        {
+            Queue.Remove(bucket);
+            Pending.Remove(bucket);
+            HasSkippedBuckets = true;
+        }
+    }
+
     /// <summary>Returns true if the peer's digests will cover this bucket.</summary>
     public bool Includes(int bucket) => Groups?.Contains(BucketGroups.Of(bucket)) != false;
 

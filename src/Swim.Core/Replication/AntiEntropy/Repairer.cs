@@ -66,6 +66,17 @@ internal sealed class Repairer(
     /// <summary>The number of times that a bucket's cells differed although both nodes had seen the same writes.</summary>
     public long UnexplainedDifferenceCount { get; private set; }
 
+    /// <summary>True while this node has no room, so that its exchanges fetch only the system bucket.</summary>
+    public bool IsSuspended { get; private set; }
+
+    /// <summary>Sets <see cref="IsSuspended"/>, which also applies to the exchanges in progress.</summary>
+    public void SetSuspended(bool isSuspended)
+    {
+        IsSuspended = isSuspended;
+        if (!isSuspended) return;
+        foreach (var (peer, exchange) in _exchangesByPeer.Where(static entry => entry.Value.HasDigests).ToList()) Advance(peer, exchange);
+    }
+
     /// <summary>Dequeues the next exchange that this node opened and that has finished.</summary>
     public bool TryTakeFinished(out FinishedExchange finished) => _finished.TryDequeue(out finished);
 
@@ -197,10 +208,10 @@ internal sealed class Repairer(
     }
 
     /// <summary>
-    /// Returns true if there is no memory for these cells. They are then treated as lost in transit, and are requested again later.
+    /// Returns true if there is no room for these cells. They are then treated as lost in transit, and are requested again later.
     /// </summary>
     public bool ShouldDrop(RepairCells cells) => cells.Frame is { Cells.Count: > 0, Bucket: not Buckets.System }
-        && (cells.Request == 0 ? _throttle.IsStopped : _throttle.RejectsPage(cells.Frame));
+        && (IsSuspended || (cells.Request == 0 ? _throttle.IsStopped : _throttle.RejectsPage(cells.Frame)));
 
     /// <summary>
     /// Returns the frame to merge for a page, with only the context that may be learned from it. No context is learned before the last
@@ -510,6 +521,7 @@ internal sealed class Repairer(
 
     private void StartQueuedBuckets(NodeId peer, RepairExchange exchange)
     {
+        if (IsSuspended) exchange.SkipWorkflowBuckets();
         while (exchange.Pending.Count < exchange.Window && exchange.Queue.Count > 0 && _throttle.MayStartBucket(exchange))
         {
             // If two nodes repair with each other, they start at opposite ends, so that each can skip the buckets that the other has
@@ -536,7 +548,7 @@ internal sealed class Repairer(
 
         _exchangesByPeer.Remove(peer);
         _timeouts.OnCompleted(peer);
-        _finished.Enqueue(new FinishedExchange(peer, exchange, IsComplete: exchange.IsOnSameRing));
+        _finished.Enqueue(new FinishedExchange(peer, exchange, IsComplete: exchange is { IsOnSameRing: true, HasSkippedBuckets: false }));
     }
 
     private void Abandon(NodeId peer, RepairExchange exchange)

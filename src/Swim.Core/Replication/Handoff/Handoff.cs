@@ -101,10 +101,10 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
             }
 
             var unacked = UnackedOwners(bucket);
-            foreach (var owner in unacked.Where(turn.Placement.IsDown)) waiting[owner] = waiting.GetValueOrDefault(owner) + 1;
-            if (active >= Window || unacked.TrueForAll(turn.Placement.IsDown)) continue;
+            foreach (var owner in unacked.Where(turn.Placement.IsAbsent)) waiting[owner] = waiting.GetValueOrDefault(owner) + 1;
+            if (active >= Window || unacked.TrueForAll(turn.Placement.IsAbsent)) continue;
             active++;
-            foreach (var owner in unacked.Where(owner => !turn.Placement.IsDown(owner))) OfferIfDue(owner, bucket);
+            foreach (var owner in unacked.Where(owner => !turn.Placement.IsAbsent(owner))) OfferIfDue(owner, bucket);
         }
 
         (RemainingCount, WaitingByOwner) = (BucketsToHandOff().Count, waiting);
@@ -236,7 +236,7 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
     {
         // An empty bucket has only its low-water mark to pass on, which keeps deleted workflows from returning. That isn't worth waiting
         // for an owner that is down.
-        if (IsEmpty(bucket)) return !bucket.HasLowWaterMark || UnackedOwners(bucket).TrueForAll(turn.Placement.IsDown);
+        if (IsEmpty(bucket)) return !bucket.HasLowWaterMark || UnackedOwners(bucket).TrueForAll(turn.Placement.IsAbsent);
         // If the ring has no members, no other node can have the bucket.
         var ownerCount = turn.Placement.Map.HomeOwners(bucket.Number).Length;
         return ownerCount > 0 && UnackedOwners(bucket).Count == 0;

@@ -58,6 +58,9 @@ internal static class PushCodec
                 static (ref to, report) => to.Write(report.AwaitsCheckpoint),
                 static (ref from, report) => report with { AwaitsCheckpoint = from.ReadBoolean() }));
 
+        table.Add(MessageType.RoomRequest, RoomRequest.Form);
+        table.Add(MessageType.RoomResponse, RoomResponse.Form);
+
         table.Add(MessageType.GossipCells, new WireForm<GossipCells>(
             1,
             static (ref to, gossip) => to.WritePairs(gossip.Rumours, WriteRumor),

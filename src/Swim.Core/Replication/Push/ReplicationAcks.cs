@@ -132,12 +132,12 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
     }
 
     /// <summary>
-    /// Returns true if some member is down and all acting owners have these writes, so that waiting can't raise their level.
+    /// Returns true if some member is absent and all acting owners have these writes, so that waiting can't raise their level.
     /// </summary>
     public bool LacksOnlyDownOwners(int bucket, ReadOnlySpan<LastWrite> writes)
     {
         var placement = turn.Placement;
-        if (placement.LiveMembers == placement.Map.Members.Length) return false;
+        if (!placement.HasAbsentMembers) return false;
         foreach (var owner in placement.ActingOwners(bucket))
         {
             if (!HasWrites(owner, bucket, writes)) return false;
@@ -160,7 +160,7 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
         var overdue = new List<(int, NodeId)>();
         foreach (var (bucket, peer) in _unanswered)
         {
-            if (turn.Placement.IsDown(peer)) continue;
+            if (turn.Placement.IsAbsent(peer)) continue;
             var progress = _progress[(bucket, peer)];
             if (Assertions.Enabled) Assertions.Check(progress.Answered < progress.Sent, "only an unacknowledged push can be overdue");
             if (turn.Now.Since(progress.SentTicks) < turn.Settings.PushTimeout) continue;
