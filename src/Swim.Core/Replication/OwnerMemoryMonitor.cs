@@ -212,8 +212,12 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
         if (ShouldReport && (isNew || Math.Abs(HeldBytes - _reportedBytes) >= Shares.GrowthStep)) SendReports();
     }
 
-    /// <summary>Sends a report to a peer, whether or not it pushes to this node.</summary>
-    public void ReportTo(NodeId peer) => turn.Send(peer, LocalReport);
+    /// <summary>Sends a report to a peer now, and registers it for further ones, whether or not it pushes to this node.</summary>
+    public void ReportTo(NodeId peer)
+    {
+        _pushingPeers.Add(peer);
+        turn.Send(peer, LocalReport);
+    }
 
     public void OnReport(NodeId from, MemoryReport report) => _reportsByPeer[from] = (report, turn.Now.After(ReportLifetime));
 
