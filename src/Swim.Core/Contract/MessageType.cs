@@ -67,4 +67,6 @@ internal enum MessageType : byte
     TermVotes = 68,
     CheckRequests = 69,
     CheckAnswers = 70,
+    RoomRequest = 90,
+    RoomResponse = 91,
 }

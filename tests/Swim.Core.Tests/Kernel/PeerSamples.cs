@@ -17,7 +17,15 @@ internal static class PeerSamples
     /// <summary>At least one of every message.</summary>
     public static IEnumerable<PeerMessage> All() =>
         OfLevelZero().Concat(OfWorkers()).Concat(OfOperations()).Concat(OfLevelThree()).Concat(OfLevelFour()).Concat(OfLevelFive())
-            .Concat(OfLevelSix());
+            .Concat(OfLevelSix()).Concat(OfWithdrawal());
+
+    /// <summary>The messages of an owner without room, which need language level 7.</summary>
+    private static IEnumerable<PeerMessage> OfWithdrawal() =>
+    [
+        new RoomRequest(IsWithdrawn: true),
+        new RoomResponse(Room.Ample),
+        new RoomResponse(Room.None) { Share = new WorkSize(1L << 30, 1L << 36) },
+    ];
 
     /// <summary>The messages and fields that need language level 6.</summary>
     private static IEnumerable<PeerMessage> OfLevelSix() =>

@@ -37,6 +37,7 @@ internal sealed record Scenario(string Name, string Summary, Func<Prng, int, Sce
         RestartScenario.Scenario,
         DecayScenario.Scenario,
         FullScenario.Scenario,
+        RoomScenario.Scenario,
         BackupScenario.Scenario,
         CancelScenario.Scenario,
         ForgetScenario.Scenario,
