@@ -73,4 +73,6 @@ internal enum MessageType : byte
     LimitFarewellAck = 83,
     PermitQuery = 84,
     PermitsEnded = 85,
+    RoomRequest = 90,
+    RoomResponse = 91,
 }
