@@ -20,8 +20,9 @@ internal sealed class CurrentAttempt(TaskContext context, IDisposable? transacti
     }
 
     /// <summary>
-    /// Returns the ID of the running workflow, to send with a new job that has this job key. If both have the key, the node treats them as
-    /// a chain that one cancellation stops. Returns null if the handler has cancelled the key itself, because it then wants to start over.
+    /// Returns the ID of the running workflow, to send with a new job that has this job key. A full node then still admits the job. If both
+    /// have the key, the node also treats them as a chain that one cancellation stops. Returns null if the handler has cancelled the key
+    /// itself, because it then wants to start over.
     /// </summary>
     public string? OriginFor(string key) => _cancelledKeys?.ContainsKey(key) == true ? null : _context?.WorkflowId;
 

@@ -120,7 +120,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         // If work that descends from a report were reported too, one failure could cause an endless series of reports.
         if (Attempt is { IsPartOfReport: true }) MarkAsDescendant(request, submission.Name ?? "");
         else request.FailureHandler = FailureHandlerFor(submission.Name, request.Headers, handlers);
-        if (request.HasKeyRule) request.EnqueuedBy = _attempt.Value?.OriginFor(request.IdempotencyKey) ?? "";
+        request.EnqueuedBy = _attempt.Value?.OriginFor(request.IdempotencyKey) ?? "";
         if (request is { After.Length: > 0, IdempotencyKey.Length: > 0 }) _continuationKeys.OnEnqueued(request.IdempotencyKey);
         return submission;
     }
@@ -136,6 +136,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         }
 
         if (Attempt is { IsPartOfReport: true }) MarkAsDescendant(request, "a document");
+        if (request.EnqueuedBy.Length == 0) request.EnqueuedBy = _attempt.Value?.OriginFor(request.IdempotencyKey) ?? "";
     }
 
     /// <summary>Returns the headers of a request to a workflow method, which come from the same sources as those of a job.</summary>

@@ -37,7 +37,8 @@ internal sealed class NamespaceLimiter(TurnContext turn, CellStore store)
         var parts = account.Reports.Values.Concat(account.Admitted.Values).Select(static part => part.Use);
         var usage = new NamespaceUse(parts.Sum(static part => part.Workflows), parts.Sum(static part => part.Queued));
         if (command.Id == default || account.Admitted.ContainsKey(command.Id)) return usage;
-        if ((CheckCapacity(limits, usage) ?? ChargeRateLimit(account, limits)) is { } rejection) return rejection;
+        if (!command.MayExceedCapacity && CheckCapacity(limits, usage) is { } full) return full;
+        if (ChargeRateLimit(account, limits) is { } rejection) return rejection;
         account.Admitted[command.Id] = (new NamespaceUse(1, command.Tasks), turn.Now.Ticks);
         return usage;
     }
@@ -54,7 +55,8 @@ internal sealed class NamespaceLimiter(TurnContext turn, CellStore store)
         }
     }
 
-    private static Refused? CheckCapacity(NamespaceLimits limits, NamespaceUse usage) =>
+    /// <summary>Returns the rejection for new work at this usage, or null if the namespace has room.</summary>
+    public static Refused? CheckCapacity(NamespaceLimits limits, NamespaceUse usage) =>
         limits.Workflows > 0 && usage.Workflows >= limits.Workflows
             ? LimitReached(limits, $"{limits.Workflows} running workflows", RetryDelay)
         : limits.Queued > 0 && usage.Queued >= limits.Queued ? LimitReached(limits, $"{limits.Queued} waiting tasks", RetryDelay)

@@ -66,8 +66,12 @@ internal static class SignalStore
         if ((CheckNameIsAwaited(mailbox.Definition!, signalEvent.Name) ?? CheckAcceptsSignals(mailbox)) is { } rejection) return rejection;
         if (sender != default && mailbox.Definition!.Kind == WorkflowKind.Job) return NotForJobs;
         if (ApprovalSignalCheck.Validate(mailbox, signalEvent) is { } unclear) return unclear;
-        if (writes.Memory.ValidateAddition(mailbox, signalEvent.Payload.Length) is { } full) return full;
+
+        // A run's signal may exceed the memory of an owner, but not the recipient's share of it.
+        var full = writes.Memory.ValidateAddition(mailbox, signalEvent.Payload.Length);
+        if (full is not null && (sender == default || full.Reason != RefusalReason.ResourceExhausted)) return full;
         if (IsBacklogFull(writes, mailbox, signalEvent.Name, sender)) return BacklogFull;
+        if (full is not null && !writes.AcceptedWork.TryAdmitSignal(sender, mailbox, signalEvent.Payload.Length)) return full;
         if (Assertions.Enabled) Assertions.Check(!IsKnown(mailbox, signalEvent), "a repeated signal is not stored again");
         var timestamp = writes.NextTimestamp();
         signalEvent = (signalEvent with { Sender = sender }).ArrivedAt(writes.TimeOf(timestamp), timestamp);

@@ -65,6 +65,11 @@ internal sealed record NamespacesShown(IReadOnlyList<NamespaceLimits> All) : Rep
 /// </summary>
 internal sealed record AdmitCommand(string Namespace, WorkflowId Id = default, int Tasks = 0) : BucketCommand
 {
+    /// <summary>
+    /// True if only the rate limit can reject the workflow, because accepted work has started it. The owner then bounds the excess.
+    /// </summary>
+    internal bool MayExceedCapacity { get; init; }
+
     internal override bool IsRead => Id == default;
 
     internal override int Bucket => NamespaceLimits.BucketOf(Namespace);
@@ -73,7 +78,11 @@ internal sealed record AdmitCommand(string Namespace, WorkflowId Id = default, i
         1,
         static (ref to, admit) => to.Write(admit.Tasks),
         static (ref from, ns, id) => new(ns, id, from.ReadIndex()),
-        static admit => (admit.Namespace, admit.Id));
+        static admit => (admit.Namespace, admit.Id))
+        .Then(
+            static admit => admit.MayExceedCapacity,
+            static (ref to, admit) => to.Write(admit.MayExceedCapacity),
+            static (ref from, admit) => admit with { MayExceedCapacity = from.ReadBoolean() });
 }
 
 /// <summary>The current usage of a namespace: its unfinished workflows, and its tasks that haven't started.</summary>

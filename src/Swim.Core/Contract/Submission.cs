@@ -43,7 +43,7 @@ internal sealed record SubmitCommand(
     /// </summary>
     internal IReadOnlyList<string> Aliases { get; init; } = [];
 
-    /// <summary>The workflow whose handler is making this submission, or null.</summary>
+    /// <summary>The workflow whose handler or method is making this submission, or null.</summary>
     internal WorkflowId? EnqueuedBy { get; init; }
 
     /// <summary>The hash of the idempotency key, which selects the key's bucket.</summary>

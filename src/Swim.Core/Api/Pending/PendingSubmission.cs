@@ -6,4 +6,8 @@ namespace Swim.Core.Api;
 /// <param name="Caller">Where the reply goes.</param>
 /// <param name="Command">The command as it was received. What a key's rule adds to it depends on the state, which may change.</param>
 /// <param name="IsAdmitted">True once the namespace's limits have admitted the workflow, which they must count only once.</param>
-internal readonly record struct PendingSubmission(CommandOrigin Caller, SubmitCommand Command, bool IsAdmitted = false);
+internal readonly record struct PendingSubmission(CommandOrigin Caller, SubmitCommand Command, bool IsAdmitted = false)
+{
+    /// <summary>The rejection that the namespace would have given to new work when it admitted this workflow, or null.</summary>
+    public Refused? NamespaceRejection { get; init; }
+}

@@ -13,6 +13,8 @@ namespace Swim.Core.Scheduling;
 /// </summary>
 internal sealed class RunWriter(TurnContext turn, CellStore store) : CellWriter(turn, store)
 {
+    public AcceptedWorkGate AcceptedWork => field ??= new(Turn, Store, Memory);
+
     /// <summary>Writes a task's status, and notifies the host.</summary>
     public Dot WriteStatus(WorkflowId workflow, int task, HlcTimestamp timestamp, TaskStatus status)
     {

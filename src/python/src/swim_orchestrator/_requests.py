@@ -135,8 +135,7 @@ class JobRequest:
             request.key, request.key_is_generated = new_key(), True
         if has_key_rule(request):
             request.call_id, request.call_is_new = _new_call_id(), True
-            if (job := current.get()) and job.namespace == (request.namespace or "default"):
-                request.enqueued_by = job.workflow_id
+        _name_origin(request)
         return request
 
 
@@ -147,7 +146,14 @@ def submit_request(document: Document, input: object, options: Mapping[str, obje
     _apply(request, options, SubmitOptions)
     request.key_is_custom = bool(request.idempotency_key)
     request.idempotency_key = request.idempotency_key or new_key()
+    _name_origin(request)
     return request
+
+
+def _name_origin(request: Message) -> None:
+    """Names the running job, so that a full node admits the request, and a cancellation by key reaches a job that re-enqueues itself."""
+    if (job := current.get()) and job.namespace == (request.namespace or "default"):
+        request.enqueued_by = job.workflow_id
 
 
 def new_key() -> str:

@@ -72,8 +72,8 @@ function commonFields(options: StartOptions, namespace: string) {
   const caller = currentJob.getStore();
   return {
     namespace: target,
-    // This lets a cancellation by key reach a job that re-enqueues itself under that key.
-    enqueuedBy: isOrdered && caller?.namespace === (target || 'default') ? caller.workflowId : undefined,
+    // This lets a full node admit the job, and a cancellation by key reach a job that re-enqueues itself under that key.
+    enqueuedBy: caller?.namespace === (target || 'default') ? caller.workflowId : undefined,
     ifKeyExists: options.ifKeyExists && KEY_RULES[options.ifKeyExists],
     callId: isOrdered ? newCallId() : undefined,
     callIsNew: isOrdered,

@@ -1,3 +1,4 @@
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.State;
@@ -7,10 +8,11 @@ namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Lets only one workflow at a time start tasks while an owner's memory is nearly full. That workflow, called the leader, is the oldest one
-/// with a ready task. When it has finished and been archived, its memory is free for the others. If all workflows waited, no memory would
-/// ever be freed. Design: docs/internals/state.md.
+/// with a ready task, except that work in progress goes first. When it has finished and been archived, its memory is free for the others.
+/// If all workflows waited, no memory would ever be freed. Design: docs/internals/full-nodes.md.
 /// </summary>
-internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemoryMonitor memory, ClaimTracker claims, DeadlineQueue timers)
+internal sealed class LowMemoryGate(
+    TurnContext turn, CellStore store, OwnerMemoryMonitor memory, AcceptedWorkGate acceptedWork, ClaimTracker claims, DeadlineQueue timers)
 {
     // Several tasks are woken, because some may have no slot or worker. A task that isn't woken is retried by its own timer.
     private const int WakeCount = 8;
@@ -33,7 +35,7 @@ internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemo
     private readonly HashSet<string> _failingTools = [];
     private long _pausedUntilTicks = long.MinValue;
 
-    // The attempt that the leader started last. It is null once that attempt has failed, which ends the leader's turn.
+    // The attempt that the leader started last. It is null once that attempt has failed or the leader sleeps, which ends its turn.
     private (TaskRef Task, int Attempt, string Tool)? _lastStart;
     private WorkflowId? _leader;
 
@@ -50,7 +52,7 @@ internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemo
     /// <summary>Queues a blocked task. It is planned again when it is the oldest, or when memory is available.</summary>
     public void Enqueue(WorkflowCells cells, TaskDefinition task)
     {
-        _waiting.Add(new(CreatedOf(cells), cells.Id, task.Index, task.Tool));
+        _waiting.Add(new(RankOf(cells), cells.Id, task.Index, task.Tool));
         SkipPausedWaiters();
     }
 
@@ -70,6 +72,7 @@ internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemo
     {
         if (_waiting.Count + _skipped.Count == 0) _failingTools.Clear();
         else if (_leader is { } leader && claims.Workflows.Any(id => store.Find(id)?.RootId == leader)) _activeTicks = turn.Now.Ticks;
+        else if (IsLeaderActive() && IsAsleep(store.Find(_leader!.Value)!)) _lastStart = null;
         else DemoteLeaderIfFailed();
         SkipPausedWaiters();
         for (var woken = 0; woken < WakeCount && FindOldestWaiter() is { } first; woken++)
@@ -114,7 +117,13 @@ internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemo
         return true;
     }
 
-    private static HlcTimestamp CreatedOf(WorkflowCells cells) => (cells.Root ?? cells).Created;
+    private (bool IsNew, HlcTimestamp Created) RankOf(WorkflowCells cells) => (!IsInProgress(cells), (cells.Root ?? cells).Created);
+
+    // Memory has been spent on this workflow since the node became full, and other workflows wait until it is returned.
+    private bool IsInProgress(WorkflowCells cells) => memory.Overdraft.Contains(cells) || acceptedWork.IsInAllowance(cells);
+
+    private bool IsAsleep(WorkflowCells root) => root.Method is { Journal.Calls.IsDone: true }
+        && TreeActivity.Of(root, turn.Now.WallMs).Due.Activity is RunActivity.Waiting or RunActivity.Scheduled;
 
     private static bool HasStarted(WorkflowCells cells) => cells.Lineage is not null || cells.OfKind(CellKind.Status).Any();
 
@@ -122,8 +131,11 @@ internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemo
     {
         if (!memory.IsFreedByFinishing(cells.Bucket)) return false;
         if (IsLeaderActive()) return _leader == cells.RootId;
-        if (FindOldestWaiter() is { } first && first.Created < CreatedOf(cells) && CouldLead(first)) return false;
-        return MayLead(cells);
+
+        // A waiter keeps the rank that it was queued with, which may be better than its rank now. It must not wait for itself.
+        var isOutranked = FindOldestWaiter() is { } first && first.Workflow != cells.Id && first.Rank.CompareTo(RankOf(cells)) < 0
+            && CouldLead(first);
+        return !isOutranked && MayLead(cells);
     }
 
     private bool IsLeaderActive() => _lastStart is not null
@@ -135,11 +147,22 @@ internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemo
     // A new leader must wait until the memory that earlier leaders added (the overdraft) has been archived. If that doesn't happen, those
     // leaders may be waiting for another workflow, which is then allowed to continue.
     private bool MayLead(WorkflowCells cells) => _leader == cells.RootId || memory.Overdraft.Bytes < store.Resources.Shares.GrowthStep
+        || MayLeadAtOnce(cells)
         || (turn.Now.Since(_activeTicks) >= ArchivingDelay && !memory.IsArchivingForSpace(cells.Bucket)
-            && (HasStarted(cells) || memory.ValidateGrowth(cells.Bucket, 0) is null));
+            && (HasStarted(cells) || IsInProgress(cells) || memory.ValidateGrowth(cells.Bucket, 0) is null));
 
-    private readonly record struct Waiter(HlcTimestamp Created, WorkflowId Workflow, int Task, string Tool) : IComparable<Waiter>
+    // Work in progress waits only for the overdraft of finished workflows, because the rest may be its own or its sender's. It leaves the
+    // memory beyond two thirds to decisions, which may finish a run, and to the recipients that senders wait for.
+    private bool MayLeadAtOnce(WorkflowCells cells)
     {
-        public int CompareTo(Waiter other) => (Created, Workflow, Task).CompareTo((other.Created, other.Workflow, other.Task));
+        if (!IsInProgress(cells) || memory.Overdraft.FinishedBytes >= store.Resources.Shares.GrowthStep) return false;
+        var limit = cells.Method is not null || acceptedWork.IsInAllowance(cells) ? MemoryPressure.Critical : MemoryPressure.Severe;
+        return memory.ValidateGrowth(cells.Bucket, 0, limit) is null;
+    }
+
+    private readonly record struct Waiter((bool IsNew, HlcTimestamp Created) Rank, WorkflowId Workflow, int Task, string Tool)
+        : IComparable<Waiter>
+    {
+        public int CompareTo(Waiter other) => (Rank, Workflow, Task).CompareTo((other.Rank, other.Workflow, other.Task));
     }
 }

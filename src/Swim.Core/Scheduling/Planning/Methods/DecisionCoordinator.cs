@@ -172,10 +172,12 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
         return null;
     }
 
-    // A method that continues without ever waiting creates runs in a tight loop, so it has to obey the limits for new work.
+    // A method that continues without ever waiting creates runs in a tight loop, so it has to obey the limits for new work. But a
+    // successor takes its predecessor's place, so it needn't wait for open workflows to free memory, which may all be doing the same.
     private TaskFailure? CheckCapacityToContinue(WorkflowCells root, DecisionAnswer answer) =>
         answer.ContinuesAsNew && root.Method!.Journal.Decisions.Count == 0
             && writes.Memory.ValidateNewWorkflow(root.Bucket, 0) is { } rejection
+            && !(rejection.Code == "MEMORY_FULL" && store.History.CanArchive)
             ? new(MemoryShares.NotEnough, rejection.Message, Retryable: false)
             : null;
 
@@ -190,6 +192,10 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
         var needed = bytes + commands.Where(static command => command.Kind == CommandKind.Call)
             .Sum(command => (long)BytesOfChild + command.Json.Length + stored.Documents[command.Document].Length);
 
+        // A small node rejects large values before its workflows take turns. If every run needed such a decision, none would finish. So
+        // the run then gets the overdraft of a leader.
+        if (!writes.Memory.IsFull(root.Bucket) && writes.Memory.FindStorageFailure(root, needed) is not null)
+            writes.Memory.Overdraft.Add(root);
         return writes.Memory.FindWorkflowLimitFailure(root, needed) ?? writes.Memory.FindStorageFailure(root, needed);
     }
 }

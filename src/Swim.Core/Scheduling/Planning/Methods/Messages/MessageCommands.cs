@@ -57,7 +57,7 @@ internal static class MessageCommands
             Trace = DispatchBuilder.TraceOf(run),
             Options = options is { HasJobOptions: false, IsKeyGuarded: false } ? null : options,
             Aliases = message.Aliases,
-            EnqueuedBy = options.IsReusable ? root.Id : null,
+            EnqueuedBy = root.Id,
         };
     }
 

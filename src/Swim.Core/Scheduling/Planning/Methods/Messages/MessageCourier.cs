@@ -254,6 +254,9 @@ internal sealed class MessageCourier(
         step.DeliveryError = null;
         sender.Queue.Remove(step);
         sender.Calls.Touch(step);
+
+        // The memory that the message has taken is made up for only when its sender finishes.
+        if (writes.Memory.IsFull(sender.Run.Bucket)) writes.Memory.Overdraft.Include(sender.Run);
     }
 
     private void Write(Sender sender, DeliveryStage stage)
