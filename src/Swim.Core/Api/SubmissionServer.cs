@@ -18,7 +18,7 @@ namespace Swim.Core.Api;
 /// favor of an open workflow.</item>
 /// <item>If a plain key has a proposal that is still undecided, the submission waits for that decision in <c>KeyWaitTable</c>.</item>
 /// <item><c>SubmissionServer.Validate</c> checks ownership, the idempotency key, the language level, the parent of a continuation, the
-/// backlog and memory.</item>
+/// backlog and memory. <c>AcceptedWorkGate</c> lets what an open workflow sends exceed the last two.</item>
 /// <item>If the workflow has already been deleted, its tombstone proves that it was stored, and the reply is sent immediately.</item>
 /// <item>If the namespace has limits, <c>SubmissionServer.RequestAdmission</c> asks the node that enforces them.</item>
 /// <item><c>RunWriter.WriteDefinition</c> stores the workflow, <c>JobKeyServer.OnStored</c> applies the key's rule, and
@@ -99,7 +99,8 @@ internal sealed class SubmissionServer(
         if (!isStored)
         {
             if (!pending.IsAdmitted && store.System.Limits.ContainsKey(submit.Namespace)) return RequestAdmission(pending, submit);
-            Write(submit, supersededBy);
+            if (pending.NamespaceRejection is { } atLimit && !writes.AcceptedWork.MayExceedNamespace(submit)) return atLimit;
+            Write(submit, supersededBy, exceedsNamespace: pending.NamespaceRejection is not null);
         }
 
         if (Assertions.Enabled)
@@ -114,7 +115,7 @@ internal sealed class SubmissionServer(
         return cells.IsKeyUndecided ? AwaitKey(new KeyWait.BeforeAcknowledging(pending, wait), cells) : Acknowledge(cells, wait);
     }
 
-    private void Write(SubmitCommand submit, WorkflowId? supersededBy)
+    private void Write(SubmitCommand submit, WorkflowId? supersededBy, bool exceedsNamespace)
     {
         if (Assertions.Enabled)
         {
@@ -122,8 +123,10 @@ internal sealed class SubmissionServer(
                 turn.Placement.Acts(submit.Bucket) && !turn.IsDiskFull, "only an acting owner with disk space stores a submission");
         }
 
+        var overload = submit.EnqueuedBy is null ? null : FindOverload(submit);
         var options = Keys.MarkProposal(submit, JobKeys.OptionsToStore(submit));
         writes.WriteDefinition(ReferenceEquals(options, submit.Options) ? submit : submit with { Options = options });
+        writes.AcceptedWork.OnStored(submit, overload, exceedsNamespace);
         JobKeys.OnStored(submit, supersededBy);
         Plans.PlanNow(submit.Id);
     }
@@ -171,10 +174,20 @@ internal sealed class SubmissionServer(
     // Always returns null, because the reply is sent once the node that enforces the limits has answered.
     private Reply? RequestAdmission(PendingSubmission pending, SubmitCommand submit)
     {
-        var admit = new AdmitCommand(submit.Namespace, submit.Id, store.ParseDefinition(submit.Definition)?.Tasks.Count ?? 0);
-        relay.SendInternal(
-            admit, reply => pending.Caller.SendReply(turn, reply as Refused ?? ServeAgain(pending with { IsAdmitted = true })));
+        var admit = new AdmitCommand(submit.Namespace, submit.Id, store.ParseDefinition(submit.Definition)?.Tasks.Count ?? 0)
+        {
+            MayExceedCapacity = writes.AcceptedWork.MayExceedNamespace(submit),
+        };
+        relay.SendInternal(admit, reply => pending.Caller.SendReply(turn, reply as Refused ?? ServeAgain(Admitted(reply))));
         return null;
+
+        // The limiter doesn't reject a workflow that it has admitted before, even if the allowance then had no room for it.
+        PendingSubmission Admitted(Reply reply) => pending with
+        {
+            IsAdmitted = true,
+            NamespaceRejection = submit.EnqueuedBy is not null && reply is NamespaceUse usage
+                && store.System.Limits.TryGetValue(submit.Namespace, out var limits) ? NamespaceLimiter.CheckCapacity(limits, usage) : null,
+        };
     }
 
     // `CommandServer` has checked both conditions for the first try, but they may have changed during a wait.
@@ -195,9 +208,12 @@ internal sealed class SubmissionServer(
         if (finder.FindTombstone(submit.Id) is not null) return null;
         if (submit.Options?.After is { } parent && ValidateParent(submit, parent) is { } noParent) return noParent;
         if (EphemeralVoters.Validate(turn, submit.Definition.Span) is { } noVoters) return noVoters;
-        return Backlog.Rejection
-            ?? writes.Memory.ValidateNewWorkflow(submit.Bucket, submit.Input.Length + JsonSize.InMemory(submit.Definition.Span));
+        return FindOverload(submit) is { } overload && !writes.AcceptedWork.MayExceed(overload, submit) ? overload : null;
     }
+
+    private Refused? FindOverload(SubmitCommand submit) =>
+        writes.Memory.ValidateNewWorkflow(submit.Bucket, submit.Input.Length + JsonSize.InMemory(submit.Definition.Span))
+        ?? Backlog.Rejection;
 
     private Refused? ValidateParent(SubmitCommand submit, WorkflowId parent)
     {

@@ -38,7 +38,7 @@ internal sealed class PlannerComponents : IPlannerState
         var guards = new ClaimGuards(new Unguarded(turn, writes, credits), _exclusive, new LeaseGuard(turn, credits, Majority), term);
 
         // The way from a ready task to its claim.
-        var lowMemory = new LowMemoryGate(turn, store, writes.Memory, Claims, timers);
+        var lowMemory = new LowMemoryGate(turn, store, writes.Memory, writes.AcceptedWork, Claims, timers);
         Admission = new TaskAdmission(store, writes.Memory, lowMemory, Claims.Large, proposer, Holds, Majority, Waiting);
         var parker = new TaskParker(store, Waiting, Majority, lowMemory, Claims.Large);
         var granter = new ClaimGranter(

@@ -50,6 +50,7 @@ internal static class PeerSamples
         new Forward(1, new GetCommand("default", Workflow, default) { FollowsChain = true }),
         new Forward(1, new GetCommand("default", Workflow, default) { Page = (0, 0), IsUrgent = true }),
         new Forward(1, new RunStatusCommand("default", Workflow) { FollowsChain = true }),
+        new Forward(1, new AdmitCommand("default", Workflow, 3) { MayExceedCapacity = true }),
         new Forward(1, new SignalCommand("default", Workflow, "ask", "1", "2"u8.ToArray())
         {
             Wait = TimeSpan.FromSeconds(3),

@@ -1,4 +1,5 @@
 using Swim.Core.Primitives;
+using Swim.Simulation.Backlogs;
 using Swim.Simulation.Entities;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Messages;
@@ -37,6 +38,7 @@ internal sealed record Scenario(string Name, string Summary, Func<Prng, int, Sce
         RestartScenario.Scenario,
         DecayScenario.Scenario,
         FullScenario.Scenario,
+        MemoryScenario.Scenario,
         BackupScenario.Scenario,
         CancelScenario.Scenario,
         ForgetScenario.Scenario,
