@@ -1,4 +1,5 @@
 using Swim.Core.Primitives;
+using Swim.Simulation.Backlogs;
 using Swim.Simulation.Entities;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Messages;
@@ -38,6 +39,7 @@ internal sealed record Scenario(string Name, string Summary, Func<Prng, int, Sce
         DecayScenario.Scenario,
         FullScenario.Scenario,
         RoomScenario.Scenario,
+        MemoryScenario.Scenario,
         BackupScenario.Scenario,
         CancelScenario.Scenario,
         ForgetScenario.Scenario,

@@ -63,6 +63,7 @@ internal sealed class LimitOwnerLease(TurnContext turn)
     public long? GrantsFrom(LimitKey key)
     {
         if (IsRetired || key.OwnerIn(turn.Placement) != turn.Self) return null;
+        if (turn.IsInMinority) return long.MaxValue;
 
         // A node that is alone has no previous owner to wait for.
         if (!turn.Placement.OtherHolders.Any()) return long.MinValue;
