@@ -67,6 +67,7 @@ public sealed partial class SwimClient : IDisposable
         Json = environment.CreateJson(options.Json, _caller.Log);
         Handlers = environment.Handlers ?? HandlerLookup.CreateEmpty(_caller.Log);
         Environment = environment;
+        Rejections = new RejectionMonitor(options.Clock);
         _suggestedKeys = environment.Nodes is null ? new SuggestedKeys(environment.Time) : null;
         Transactions = new TransactionGuard(this, isEnabled: true);
     }
@@ -90,6 +91,9 @@ public sealed partial class SwimClient : IDisposable
     internal ClientEnvironment Environment { get; }
 
     internal FailoverCaller Caller => _caller;
+
+    /// <summary>Gets the recent rejections of this client's submissions.</summary>
+    internal RejectionMonitor Rejections { get; }
 
     /// <summary>Gets the longest wait that <see cref="GetAsync"/> accepts, which is 30 seconds.</summary>
     public static TimeSpan WaitMax { get; } = TimeSpan.FromSeconds(30);
@@ -205,8 +209,16 @@ public sealed partial class SwimClient : IDisposable
         catch (SwimException failure)
         {
             span.Failed(failure);
+            RecordRejection(failure);
             throw;
         }
+    }
+
+    // Any retries are used up by now. A node that doesn't respond is a different problem, which the health check finds by itself.
+    private void RecordRejection(SwimException failure)
+    {
+        if (failure is { Retryable: true, Code: not (CallFailure.Unreachable or CallFailure.Timeout or CallIds.Ahead) })
+            Rejections.Add(failure.Code, failure.Message);
     }
 
     // The key is removed from the response, because it must be used only once.

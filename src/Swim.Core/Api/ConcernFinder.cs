@@ -7,10 +7,35 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
+/// <summary>Why a workflow is <see cref="Concerns.Stuck"/>. If several reasons apply, the last one in this list counts.</summary>
+internal enum StuckReason
+{
+    None,
+
+    /// <summary>A task is ready, and nothing has changed for five minutes.</summary>
+    NoProgress,
+
+    /// <summary>A task is still being retried after three attempts.</summary>
+    KeepsFailing,
+
+    /// <summary>The workflow is a continuation of one that has failed.</summary>
+    ParentFailed,
+
+    /// <summary>The workflow waits for a majority of its owners or voters.</summary>
+    NoQuorum,
+}
+
+/// <summary>The tasks of one workflow that need the same kind of executor, and are ready or wait for their next attempt.</summary>
+/// <param name="Need">The tool and capabilities that the tasks need.</param>
+/// <param name="Count">The number of tasks.</param>
+/// <param name="IsServed">True if any worker or node can run them.</param>
+/// <param name="DueMs">The time since which the workflow could have made progress, in Unix milliseconds. It may be in the future.</param>
+internal readonly record struct WaitingTasks(TaskNeed Need, int Count, bool IsServed, long DueMs);
+
 /// <summary>
 /// Finds the reasons why a workflow needs attention, which are its <see cref="Concerns"/>. Examples are a failure, a pending approval and a
-/// task without a worker. Lists and overviews use one instance for all workflows in a request, so that it can cache which tasks have a
-/// worker. Any owner can find the concerns, but only a run's planner notices that reachable owners don't confirm its journal, or
+/// task without a worker. Lists, overviews and metrics use one instance for all workflows in a scan, so that it can cache which tasks have
+/// a worker. Any owner can find the concerns, but only a run's planner notices that reachable owners don't confirm its journal, or
 /// that a decision waits for a quorum check.
 /// </summary>
 internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, JournalAgreement agreement, HeldWorkMonitor heldWork)
@@ -27,11 +52,8 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
     // Reading a workflow's voters decodes its submission, which is unnecessary unless a member has left.
     private bool? _hasAnyMemberLeft;
 
-    /// <summary>
-    /// Is called for each group of ready tasks, unless their workflow is paused or waits for its job key. The arguments are the tool and
-    /// capabilities that the tasks need, their number, and whether any worker or node can run them.
-    /// </summary>
-    public Action<TaskNeed, int, bool>? OnWaiting { get; init; }
+    /// <summary>Is called for each group of ready tasks, unless their workflow is paused or waits for its job key.</summary>
+    public Action<WaitingTasks>? OnWaiting { get; init; }
 
     /// <summary>The total number of tasks in the open workflows that were examined.</summary>
     public long TasksSeen { get; private set; }
@@ -40,32 +62,26 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
     public static Concerns OfState(WorkflowState state) =>
         state is WorkflowState.Failed or WorkflowState.Partial ? Concerns.Failed : Concerns.None;
 
+    public Concerns Of(WorkflowCells cells, RunSummary run) => Of(cells, run, out _);
+
     /// <summary>
     /// Returns the concerns of a workflow and its open descendants. It also fills <c>_treeWork</c> and <c>_blocked</c>, which
     /// <c>DetailsOf</c> reads.
     /// </summary>
-    public Concerns Of(WorkflowCells cells, RunSummary run)
+    public Concerns Of(WorkflowCells cells, RunSummary run, out StuckReason stuck)
     {
         var concerns = OfState(run.Outcome) | (run.Facts?.Rollback?.Failed > 0 ? Concerns.RollbackFailed : Concerns.None);
         _treeWork.Clear();
         _blocked = run.IsHaltedByFork ? cells : null;
-        var awaitsQuorum = heldWork.IsStuck(cells.Id) ? Concerns.Stuck : Concerns.None;
-        if (run.Outcome.IsTerminal()) return concerns | awaitsQuorum | (_blocked is null ? Concerns.None : Concerns.Blocked);
-        AddToTree(cells);
-        if (run.Facts?.Rollback is not null) AddUndos(cells);
-        if (cells is { AwaitsParent: true, AwaitedParent.State: ParentState.Failed }) concerns |= Concerns.Stuck;
+        stuck = StuckReason.None;
+        var isOpen = !run.Outcome.IsTerminal();
+        if (isOpen) concerns |= OfOpenTree(cells, run, ref stuck);
         if (_blocked is not null) concerns |= Concerns.Blocked;
-        if (cells.Method is not null && agreement.FindStallReason(cells) is not null) concerns |= Concerns.Stuck;
-        var isHeld = HoldReasons.Of(cells) != HoldReason.None;
-        if (!isHeld && IsStranded(cells)) awaitsQuorum = Concerns.Stuck;
-        foreach (var work in _treeWork)
-        {
-            if (work.AwaitsApproval) concerns |= Concerns.Approval;
-            if (!isHeld) concerns |= OfReadyTasks(work);
-        }
 
-        // `Stuck` is dropped if there is a more specific reason. A missing quorum is a separate problem, which that reason doesn't explain.
-        return awaitsQuorum | ((concerns & (Concerns.Unserved | Concerns.Blocked)) == 0 ? concerns : concerns & ~Concerns.Stuck);
+        // `Stuck` is dropped if there is a more specific concern. A missing quorum is a separate problem, which that doesn't explain.
+        if ((concerns & (Concerns.Unserved | Concerns.Blocked)) != 0) stuck = StuckReason.None;
+        if (heldWork.IsStuck(cells.Id) || (isOpen && IsStranded(cells))) stuck = StuckReason.NoQuorum;
+        return stuck == StuckReason.None ? concerns : concerns | Concerns.Stuck;
     }
 
     public RunDetails DetailsOf(WorkflowCells cells, RunSummary run)
@@ -82,8 +98,29 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
         };
     }
 
-    private bool IsStranded(WorkflowCells cells) =>
-        (_hasAnyMemberLeft ??= turn.Placement.LeftMembers.Any()) && StrandedWorkflows.IsStranded(cells, turn.Placement);
+    private static StuckReason Max(StuckReason one, StuckReason other) => one > other ? one : other;
+
+    private Concerns OfOpenTree(WorkflowCells cells, RunSummary run, ref StuckReason stuck)
+    {
+        AddToTree(cells);
+        if (run.Facts?.Rollback is not null) AddUndos(cells);
+        if (cells is { AwaitsParent: true, AwaitedParent.State: ParentState.Failed }) stuck = StuckReason.ParentFailed;
+        if (cells.Method is not null && agreement.FindStallReason(cells) is not null) stuck = StuckReason.NoQuorum;
+        var (concerns, isHeld) = (Concerns.None, HoldReasons.Of(cells) != HoldReason.None);
+
+        // A continuation isn't due while it waits for its parent.
+        var releasedMs = cells.MayHave(CellKind.Released) ? cells.Find(CellKind.Released, default)?.Timestamp.PhysicalMs ?? 0 : 0;
+        foreach (var work in _treeWork)
+        {
+            if (work.AwaitsApproval) concerns |= Concerns.Approval;
+            if (!isHeld) concerns |= OfReadyTasks(work, Math.Max(work.IdleSinceMs, releasedMs), ref stuck);
+        }
+
+        return concerns;
+    }
+
+    private bool IsStranded(WorkflowCells cells) => (_hasAnyMemberLeft ??= turn.Placement.LeftMembers.Any())
+        && HoldReasons.Of(cells) == HoldReason.None && StrandedWorkflows.IsStranded(cells, turn.Placement);
 
     private RunFailure? DescribeBlock(WorkflowCells listed)
     {
@@ -108,19 +145,21 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
             AddToTree(cells.FindUndo(undo));
     }
 
-    private Concerns OfReadyTasks(OpenWork work)
+    private Concerns OfReadyTasks(OpenWork work, long dueMs, ref StuckReason stuck)
     {
-        if (work.IsAllScheduled(turn.Now.WallMs)) return Concerns.None;
-        var concerns = work.KeepsFailing ? Concerns.Stuck : Concerns.None;
+        var concerns = Concerns.None;
+        if (work.IsAllScheduled(turn.Now.WallMs)) return concerns;
+        if (work.KeepsFailing) stuck = Max(stuck, StuckReason.KeepsFailing);
         if (work.Ready is null) return concerns;
         foreach (var (need, count) in work.Ready)
         {
             if (!_isServedByNeed.TryGetValue(need, out var isServed)) _isServedByNeed[need] = isServed = IsServed(need);
             if (!isServed) concerns |= Concerns.Unserved;
-            OnWaiting?.Invoke(need, count, isServed);
+            OnWaiting?.Invoke(new WaitingTasks(need, count, isServed, dueMs));
         }
 
-        return turn.Now.WallMs - work.IdleSinceMs >= StuckAfterMs ? concerns | Concerns.Stuck : concerns;
+        if (turn.Now.WallMs - dueMs >= StuckAfterMs) stuck = Max(stuck, StuckReason.NoProgress);
+        return concerns;
     }
 
     private bool IsServed(TaskNeed need) => need.IsForWorker

@@ -49,8 +49,9 @@ internal sealed class OverviewTally(long nowMs)
     /// <summary>Returns true if a workflow with these times was open at the end of some slot.</summary>
     public bool WasOpen(long createdMs, long finishedMs) => SlotOf(finishedMs) > Math.Max(0, SlotOf(createdMs));
 
-    public void AddWaiting(TaskNeed need, int count, bool isServed)
+    public void AddWaiting(WaitingTasks tasks)
     {
+        var (need, count, isServed, _) = tasks;
         if (!_tools.TryGetValue(need.Tool, out var tool) && _tools.Count >= DistinctMax) return;
         _tools[need.Tool] = (tool.Waiting + count, tool.Unserved + (isServed ? 0 : count));
     }

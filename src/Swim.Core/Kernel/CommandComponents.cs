@@ -68,6 +68,7 @@ internal sealed class CommandComponents
         var offers = components.Planner.Waiting.Offers;
         var memoryLister = new WorkflowLister(turn, store, replicator.Acks, offers, components.Agreement, HeldWork);
         var overviews = new OverviewCache(turn, offers, components.Agreement, HeldWork);
+        Attention = new AttentionMonitor(turn, components.Runs, offers, components.Agreement, HeldWork);
         Scanner = new RunScanner(turn, store, components.Runs);
         _lister = new HistoryLister(turn, store, memoryLister, overviews, Scanner, replicator.Jobs, replicator.ArchiveLoader);
         _lists = new ListHandler(turn, store, replicator.Readiness, replicator.InitialSync, List);
@@ -97,6 +98,8 @@ internal sealed class CommandComponents
     public HeldWorkMonitor HeldWork { get; }
 
     public MethodHealthMonitor MethodMonitor { get; }
+
+    public AttentionMonitor Attention { get; }
 
     public WorkflowChangeServer Changes { get; }
 
@@ -212,6 +215,7 @@ internal sealed class CommandComponents
         Backups.OnTick();
         HeldWork.OnTick();
         MethodMonitor.OnTick();
+        Attention.OnTick();
     }
 
     private Reply? OnKeyDecided(KeyWait wait, WorkflowCells proposal) => Submissions.OnKeyDecided(wait, proposal);

@@ -133,6 +133,9 @@ internal abstract class ReplicaView
     /// <inheritdoc cref="HeldWorkHealth"/>
     internal HeldWorkHealth HeldWork => Components.Commands.HeldWork.Health;
 
+    /// <inheritdoc cref="AttentionMonitor.Read"/>
+    internal AttentionCounts? ReadAttention() => Placement is null ? null : Components.Commands.Attention.Read();
+
     /// <summary>Returns the namespace's concurrency and rate limits that this node owns, and that are in use.</summary>
     public IEnumerable<LimitLook> LimitsIn(string space) => Components.Planner.Waiting.LimitOwner.SnapshotsIn(space);
 

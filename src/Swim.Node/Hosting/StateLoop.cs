@@ -210,8 +210,8 @@ internal sealed class StateLoop : IDisposable
     /// <summary>Describes the decisions that have waited for a quorum for several seconds. It is null if there are none.</summary>
     public string? HeldWork => _heldWork;
 
-    /// <inheritdoc cref="ReplicaView.OverloadReason"/>
-    public string? OverloadReason => _overloadReason;
+    /// <summary>Says why this node rejects new work, or why a recent submission to it was rejected. Null if neither applies.</summary>
+    public string? OverloadReason => _overloadReason ?? _metrics.Rejections.Problem;
 
     /// <inheritdoc cref="ReplicaView.AwaitsPartner"/>
     public bool AwaitsPartner => _awaitsPartner;
@@ -293,6 +293,10 @@ internal sealed class StateLoop : IDisposable
     /// Takes a snapshot of the loop's statistics. Returns null if the loop has stopped. The task doesn't complete while it is stalled.
     /// </summary>
     public Task<StateSnapshot?> GetSnapshotAsync() => _loop.CallAsync(_ => TakeSnapshot());
+
+    /// <summary>Like <see cref="GetSnapshotAsync"/>, but includes the counts that are kept only for metrics.</summary>
+    public Task<StateSnapshot?> GetMetricsSnapshotAsync() =>
+        _loop.CallAsync(_ => TakeSnapshot() with { Attention = _replica.ReadAttention() });
 
     /// <summary>The number of queued inputs.</summary>
     public int InputsWaiting => _loop.QueueLength;
@@ -421,7 +425,9 @@ internal sealed class StateLoop : IDisposable
         Reply? reply = null;
         try
         {
-            return reply = await PostCommandAsync(submit, null, cancellation).ConfigureAwait(false);
+            reply = await PostCommandAsync(submit, null, cancellation).ConfigureAwait(false);
+            _metrics.Rejections.OnReply(reply);
+            return reply;
         }
         finally
         {
@@ -446,6 +452,7 @@ internal sealed class StateLoop : IDisposable
     private Refused Busy(TimeSpan retryAfter)
     {
         _metrics.Tasks.OnReply(null, TimeSpan.Zero);
+        _metrics.Rejections.OnReply(null);
         return new Refused(RefusalReason.ResourceExhausted, "BUSY", string.Create(
             CultureInfo.InvariantCulture,
             $"This node is overloaded with submissions. Try again in {Math.Ceiling(retryAfter.TotalSeconds)} s, or use another node."))

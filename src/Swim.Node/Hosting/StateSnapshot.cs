@@ -70,6 +70,9 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
     /// <summary>The number of attempts that are running on this node's workers, by pool.</summary>
     public IReadOnlyDictionary<string, int> RunningByPool { get; init; } = FrozenDictionary<string, int>.Empty;
 
+    /// <summary>The runs planned here that need attention. It is set only for metrics, and only once they have been counted.</summary>
+    internal AttentionCounts? Attention { get; init; }
+
     /// <summary>The number of tasks planned here that haven't started, whether they are ready or not.</summary>
     public long TasksQueued { get; init; }
 

@@ -17,6 +17,7 @@ internal sealed class NodeMetrics
     {
         Meter = meters.Create(MeterName);
         Tasks = new TaskMetrics(Meter);
+        Rejections = new RejectedSubmissions(Meter, TimeProvider.System);
         Peers = new PeerMetrics(Meter);
         Membership = new MembershipMetrics(Meter);
         Log = new LogMetrics(Meter);
@@ -49,6 +50,9 @@ internal sealed class NodeMetrics
     /// <summary>The metrics of workflows and tasks.</summary>
     public TaskMetrics Tasks { get; }
 
+    /// <summary>The submissions that the cluster couldn't accept.</summary>
+    public RejectedSubmissions Rejections { get; }
+
     /// <summary>The metrics of the traffic between nodes, over gRPC and UDP.</summary>
     public PeerMetrics Peers { get; }
 
@@ -68,6 +72,7 @@ internal sealed class NodeMetrics
     public void BeginAtZero()
     {
         Tasks.BeginAtZero();
+        Rejections.BeginAtZero();
         Peers.BeginAtZero();
         Membership.BeginAtZero();
         Log.BeginAtZero();

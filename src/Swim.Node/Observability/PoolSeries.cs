@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Swim.Core.Api;
 
 namespace Swim.Node.Observability;
 
@@ -6,13 +7,15 @@ namespace Swim.Node.Observability;
 /// Turns counts by pool into a limited number of series. A pool that no longer has a count is reported as 0, because some collectors keep
 /// the last value of a series that disappears. This class is thread-safe.
 /// </summary>
-internal sealed class PoolSeries
+/// <param name="combine">Combines the values of the pools that share a series. By default, they are added up.</param>
+internal sealed class PoolSeries(Func<long, long, long>? combine = null)
 {
-    /// <summary>The maximum number of pools with a series of their own. The counts of the smallest pools beyond it are added up.</summary>
+    /// <summary>The maximum number of pools with a series of their own. The smallest pools beyond it share one.</summary>
     public const int PoolsMax = 200;
 
-    private const string Other = "other";
+    private const string Other = AttentionCounts.OtherPools;
 
+    private readonly Func<long, long, long> _combine = combine ?? (static (one, other) => one + other);
     private readonly Lock _gate = new();
     private List<string> _reported = [];
     private bool _hasOverflowed;
@@ -25,9 +28,9 @@ internal sealed class PoolSeries
             var ranked = _reported.Union(counts.Keys).OrderByDescending(counts.GetValueOrDefault).ToList();
             _reported = [.. ranked.Take(PoolsMax)];
             var series = _reported.ToDictionary(static pool => pool, pool => (long)counts.GetValueOrDefault(pool));
-            var rest = ranked.Skip(PoolsMax).Sum(pool => (long)counts.GetValueOrDefault(pool));
+            var rest = ranked.Skip(PoolsMax).Select(pool => (long)counts.GetValueOrDefault(pool)).Aggregate(0L, _combine);
             _hasOverflowed |= rest > 0;
-            if (_hasOverflowed) series[Other] = series.GetValueOrDefault(Other) + rest;
+            if (_hasOverflowed) series[Other] = _combine(series.GetValueOrDefault(Other), rest);
             return [.. series.Select(static entry => NodeMetrics.Labelled(entry.Value, "pool", entry.Key))];
         }
     }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Swim.Cluster.Tests;
 using Swim.Cluster.Tests.OwnCode;
+using Swim.Node.Embedding;
 
 namespace Swim.Application.Tests.Limits;
 
@@ -21,5 +22,28 @@ public sealed class OverloadHealthTests
 
         Task UntilAsync(HealthStatus status) => TestCluster.UntilAsync(
             $"the node is {status}", async () => (await health.CheckHealthAsync()).Entries["swim"].Status == status);
+    }
+
+    [Fact]
+    public async Task A_rejection_degrades_the_node_and_an_application_without_a_node()
+    {
+        await using var node = await TestApp.NodeAsync(static _ => { });
+        var port = node.Web.Services.GetRequiredService<EmbeddedNode>().Started!.GrpcPort;
+        await using var app = await TestApp.WorkerAsync(static _ => { }, new ServerAddress("127.0.0.1", port));
+        await app.Client.SetNamespaceAsync(new() { Name = "default", Rate = "1/1h" });
+        await app.Client.StartAsync(TestApp.One("no:worker"));
+        await TestCluster.UntilAsync("both are healthy", async () =>
+            (await CheckAsync(node)).Status == HealthStatus.Healthy && (await CheckAsync(app)).Status == HealthStatus.Healthy);
+
+        await Assert.ThrowsAsync<SwimException>(() => app.Client.StartAsync(TestApp.One("no:worker")));
+
+        Assert.All([await CheckAsync(node), await CheckAsync(app)], static check =>
+        {
+            Assert.Equal(HealthStatus.Degraded, check.Status);
+            Assert.StartsWith("New work was rejected with NAMESPACE_LIMIT", check.Description, StringComparison.Ordinal);
+        });
+
+        static async Task<HealthReportEntry> CheckAsync(TestApp app) =>
+            (await app.Web.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["swim"];
     }
 }

@@ -21,6 +21,14 @@ public sealed class PoolSeriesTests
     }
 
     [Fact]
+    public void Ages_beyond_the_limit_are_combined_by_their_maximum()
+    {
+        var ages = Enumerable.Range(1, PoolSeries.PoolsMax + 3).ToDictionary(static number => $"p{number}");
+
+        Assert.Equal(3, new PoolSeries(Math.Max).Measure(ages).Single(static series => series.Tags[0].Value is "other").Value);
+    }
+
+    [Fact]
     public void An_idle_pool_gives_way_to_a_new_one()
     {
         Measure(Enumerable.Range(1, PoolSeries.PoolsMax).ToDictionary(static number => $"p{number}"));

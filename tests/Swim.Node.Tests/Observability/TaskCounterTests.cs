@@ -100,6 +100,26 @@ public sealed class TaskCounterTests
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
+    public async Task Jobs_that_keep_failing_are_a_backlog_and_stuck_although_they_wait_for_no_slot()
+    {
+        await using var node = await MeteredNode.StartAsync();
+        using var worker = await StartWorkerAsync(node);
+
+        for (var job = 0; job < 3; job++)
+        {
+            await node.Client.StartAsync(
+                "tasks: [{ id: a, tool: 'mail:bounce', retry: { max_attempts: 50, backoff_ms: 100, max_backoff_ms: 3600000 } }]");
+        }
+
+        await node.ExpectAsync(3, "swim_runs_stuck", "keeps_failing");
+        await node.ExpectAsync(3, "swim_runs_needing_attention", "stuck");
+        await node.ExpectAsync(3, "swim_pool_tasks_backlog", "mail");
+        Assert.Contains($"{Waiting}{{pool=\"mail\"}} ", await node.ScrapeAsync(), StringComparison.Ordinal);
+        await worker.StopAsync();
+    }
+
+    [Fact]
     [Trait("Counter", "swim_undos_total"), Trait("Counter", "swim_breaker_transitions_total")]
     [Trait("Counter", "swim_attempts_preempted_total")]
     public async Task Compensations_breakers_and_preemptions_are_counted()

@@ -65,9 +65,13 @@ fetch "http://$HTTP/metrics" >"$WORK/page"
 promtool check metrics <"$WORK/page" >"$WORK/lint" 2>&1 || { cat "$WORK/lint" >&2; die "promtool finds fault with /metrics"; }
 echo "ok: promtool: $(grep -c '^# TYPE' "$WORK/page") metrics, $(grep -vc '^#' "$WORK/page") samples"
 
+# --- The alerting rules, with made-up series.
+promtool test rules "$CLIENTS/alerts.test.yml"
+
 # --- The scraper.
 cat >"$WORK/prometheus.yml" <<CONFIG
-global: { scrape_interval: 1s }
+global: { scrape_interval: 1s, evaluation_interval: 1s }
+rule_files: ["$ROOT/docs/operations/prometheus-alerts.yml"]
 scrape_configs:
   - job_name: swim
     static_configs: [{ targets: ["$HTTP"] }]
@@ -127,6 +131,21 @@ ask 'swim_breaker_transitions_total{category="builtin",to="Open"}' 2
 ask 'swim_stage_seconds_count{stage="pay"}' 1
 ask 'sum(swim_task_failures_total{tool="builtin:fail"})' $((2 * BAD + 2))
 run saga $EXIT_WORKFLOW_FAILED
+
+# The alerting rules, with real series. An alert is pending as soon as its expression holds.
+ask 'count(ALERTS{alertname!="SwimDiskFilling"}) or vector(0)' 0
+cat >"$WORK/stuck.yaml" <<'DOCUMENT'
+tasks:
+  - { id: deliver, tool: "builtin:fail", arguments: { message: no answer }, retry: { max_attempts: 50, backoff_ms: 100 } }
+  - { id: review, wait_for: { event: approval } }
+DOCUMENT
+swim submit "$WORK/stuck.yaml" --server "${NODE_GRPC[n]}" >/dev/null
+ask 'ALERTS{alertname="SwimRunsStuck",reason="keeps_failing"}' 1
+ask 'ALERTS{alertname="SwimApprovalsWaiting"}' 1
+swim namespace set default --max-workflows 1 --server "${NODE_GRPC[n]}" >/dev/null
+is_rejected() { ! swim submit "$WORK/stuck.yaml" --server "${NODE_GRPC[n]}" >/dev/null 2>&1; }
+is_rejected || is_rejected || die "a namespace at its limit accepts work"
+ask 'ALERTS{alertname="SwimWorkRejected"}' 1
 "$PYTHON" "$CLIENTS/dashboard.py" "$AT" docs/operations/grafana-dashboard.json
 # And that it can say no.
 kill_node n

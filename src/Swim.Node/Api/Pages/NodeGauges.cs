@@ -1,4 +1,6 @@
 using System.Diagnostics.Metrics;
+using Swim.Core.Api;
+using Swim.Core.Contract;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
 using Swim.Node.Observability;
@@ -12,6 +14,18 @@ namespace Swim.Node.Api.Pages;
 /// </summary>
 internal sealed class NodeGauges
 {
+    private static readonly (string Label, Concerns Concern)[] ConcernLabels =
+    [
+        ("rollback_failed", Concerns.RollbackFailed), ("approval", Concerns.Approval), ("no_worker", Concerns.Unserved),
+        ("stuck", Concerns.Stuck), ("blocked", Concerns.Blocked),
+    ];
+
+    private static readonly (string Label, StuckReason Reason)[] StuckLabels =
+    [
+        ("no_progress", StuckReason.NoProgress), ("keeps_failing", StuckReason.KeepsFailing), ("parent_failed", StuckReason.ParentFailed),
+        ("no_quorum", StuckReason.NoQuorum),
+    ];
+
     private readonly Func<NodeParts?> _parts;
     private readonly MembershipGauges _membership;
     private readonly RecentSnapshot<StateSnapshot?> _snapshot;
@@ -20,12 +34,16 @@ internal sealed class NodeGauges
     public NodeGauges(Meter meter, Func<NodeParts?> parts, int slots)
     {
         _parts = parts;
-        _snapshot = new(() => parts()?.State.GetSnapshotAsync(), TimeProvider.System);
+        _snapshot = new(() => parts()?.State.GetMetricsSnapshotAsync(), TimeProvider.System);
         _membership = new MembershipGauges(meter, parts);
 
         // Watch: If it is 0 for over a minute, [find the cause](docs/operations/troubleshooting.md#a-node-is-not-ready).
         meter.CreateObservableGauge("swim_ready", () => _parts() is { IsReady: true } ? 1 : 0,
             description: "1 if the node has joined the cluster, it isn't cut off, its clock is correct and its disk has space.");
+
+        // Watch: If it is 1, check `swim_submissions_rejected_total`, memory, disk space and `swim_tasks_queued`.
+        meter.CreateObservableGauge("swim_rejecting_work", () => FromNode(static parts => parts.State.OverloadReason is null ? 0 : 1),
+            description: "1 while the node has no capacity for new work, and for 30 seconds after it has rejected a submission.");
 
         // Watch: If it is 1, [enable TLS](docs/operations/tls-and-tokens.md).
         meter.CreateObservableGauge("swim_open", () => FromNode(static parts => OpenAccessCheck.IsOpen(parts.Options) ? 1 : 0),
@@ -238,10 +256,47 @@ internal sealed class NodeGauges
         // Watch: Add it to the queue length, so that an autoscaler keeps busy workers.
         AddPoolGauge(meter, "swim_pool_tasks_running", static snapshot => snapshot.RunningByPool,
             "The pool's tasks that are running in this node's handlers and connected workers.");
+        AddAttention(meter);
     }
 
     /// <summary>Takes new snapshots of the membership loop and the state loop for the next scrape.</summary>
     public Task RefreshAsync() => Task.WhenAll(_membership.RefreshAsync(), _snapshot.RefreshAsync());
+
+    // A pool that has a worker or a backlog gets a series even if its count is 0, so that queries for it return a value.
+    private static Dictionary<string, int> WithKnownPools(IReadOnlyDictionary<string, int> counts, StateSnapshot snapshot)
+    {
+        var all = new Dictionary<string, int>(counts);
+        var withBacklog = snapshot.Attention?.Pools.Where(static pool => pool.Value.IsForWorker).Select(static pool => pool.Key);
+        foreach (var pool in snapshot.RunningByPool.Keys.Concat(withBacklog ?? [])) all.TryAdd(pool, 0);
+        return all;
+    }
+
+    private static Dictionary<string, int>? ByPool(StateSnapshot snapshot, Func<PoolBacklog, int> read) =>
+        snapshot.Attention?.Pools.ToDictionary(static pool => pool.Key, pool => read(pool.Value));
+
+    private void AddAttention(Meter meter)
+    {
+        // Labels: pool
+        // Watch: If it keeps growing, [find out what the jobs wait for](docs/operations/troubleshooting.md#a-job-or-workflow-is-stuck).
+        AddPoolGauge(meter, "swim_pool_tasks_backlog", static snapshot => ByPool(snapshot, static pool => pool.Tasks),
+            "The pool's tasks, scheduled here, that wait for a slot, a retry, a concurrency or rate limit, a circuit breaker or a paused "
+            + "pool.");
+
+        // Labels: pool
+        // Watch: Alert if its maximum over all nodes is [longer than you can accept](docs/operations/monitoring.md#find-stuck-work).
+        AddPoolGauge(meter, "swim_oldest_due_seconds", static snapshot => ByPool(snapshot, static pool => pool.OldestDueSeconds),
+            "How long the pool's oldest job, among those scheduled here, has been due without starting. 0 if no job is due.", Math.Max);
+
+        // Labels: concern
+        // Watch: Add up all nodes, and [open the dashboard](docs/operations/dashboard.md#find-runs-that-need-attention) to see the runs.
+        meter.CreateObservableGauge("swim_runs_needing_attention", RunsByConcern,
+            description: "Runs scheduled here that need attention: `stuck`, `no_worker`, `blocked`, `approval` or `rollback_failed`.");
+
+        // Labels: reason
+        // Watch: If it stays above 0, [look up the reason](docs/operations/monitoring.md#find-stuck-work).
+        meter.CreateObservableGauge("swim_runs_stuck", RunsByStuckReason,
+            description: "Stuck runs that are scheduled here: `keeps_failing`, `no_progress`, `parent_failed` or `no_quorum`.");
+    }
 
     private void AddMethods(Meter meter)
     {
@@ -306,6 +361,12 @@ internal sealed class NodeGauges
         NodeMetrics.Labelled(snapshot.FramesOverCapacity, "reason", "no_room"),
     ];
 
+    private IEnumerable<Measurement<long>> RunsByConcern() => _snapshot.Read()?.Attention is not { } counts ? [] :
+        ConcernLabels.Select(entry => NodeMetrics.Labelled(counts.CountOf(entry.Concern), "concern", entry.Label));
+
+    private IEnumerable<Measurement<long>> RunsByStuckReason() => _snapshot.Read()?.Attention is not { } counts ? [] :
+        StuckLabels.Select(entry => NodeMetrics.Labelled(counts.CountOf(entry.Reason), "reason", entry.Label));
+
     private IEnumerable<Measurement<double>> ClockSkew() => _snapshot.Read() is { } snapshot ? [new(snapshot.ClockOffMs / 1_000.0)] : [];
 
     private IEnumerable<Measurement<long>> UnexplainedRepairs() => FromSnapshot(static snapshot => snapshot.RepairsUnexplained);
@@ -315,11 +376,15 @@ internal sealed class NodeGauges
 
     private IEnumerable<Measurement<long>> FromNode(Func<NodeParts, long> read) => _parts() is { } parts ? [new(read(parts))] : [];
 
-    private void AddPoolGauge(Meter meter, string name, Func<StateSnapshot, IReadOnlyDictionary<string, int>> read, string description)
+    private void AddPoolGauge(
+        Meter meter, string name, Func<StateSnapshot, IReadOnlyDictionary<string, int>?> read, string description,
+        Func<long, long, long>? combine = null)
     {
-        var series = new PoolSeries();
+        var series = new PoolSeries(combine);
         meter.CreateObservableGauge<long>(
-            name, () => _snapshot.Read() is { } snapshot ? series.Measure(read(snapshot)) : [], description: description);
+            name,
+            () => _snapshot.Read() is { } snapshot && read(snapshot) is { } counts ? series.Measure(WithKnownPools(counts, snapshot)) : [],
+            description: description);
     }
 
     private void AddStateGauge(Meter meter, string name, Func<StateSnapshot, long> read, string description) =>
