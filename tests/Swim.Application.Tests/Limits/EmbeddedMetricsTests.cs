@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Swim.Cluster.Tests;
 using Swim.Cluster.Tests.OwnCode;
+using Swim.Node.Embedding;
 
 namespace Swim.Application.Tests.Limits;
 
@@ -11,18 +12,17 @@ public sealed class EmbeddedMetricsTests
     public async Task An_embedded_node_publishes_its_waiting_work_on_the_meter()
     {
         await using var app = await TestApp.NodeAsync(static _ => { });
-        var meters = app.Web.Services.GetRequiredService<IMeterFactory>();
+        await app.Client.StartAsync(TestApp.One("mail:send"));
+        var meter = app.Web.Services.GetRequiredService<EmbeddedNode>().Started!.Metrics.Meter;
         var values = new Dictionary<string, long>();
         using var listener = new MeterListener();
         listener.InstrumentPublished = (instrument, self) =>
         {
-            if (instrument.IsObservable && instrument.Meter.Scope == meters) self.EnableMeasurementEvents(instrument);
+            if (instrument.IsObservable && instrument.Meter == meter) self.EnableMeasurementEvents(instrument);
         };
         listener.SetMeasurementEventCallback<long>(
             (instrument, value, labels, _) => values[$"{instrument.Name} {(labels.IsEmpty ? "" : labels[0].Value)}"] = value);
         listener.Start();
-
-        await app.Client.StartAsync(TestApp.One("mail:send"));
 
         await TestCluster.UntilAsync("the job is overdue", () =>
         {
