@@ -50,7 +50,7 @@ internal sealed class LimitOwnerLease(TurnContext turn)
         var wasStalled = previous is null || now.Since(_lastTicks) >= StallThreshold;
 
         // The majority has chosen other owners meanwhile, whose permits this node doesn't know.
-        wasStalled |= _wasInMinority && !turn.IsInMinority;
+        wasStalled |= _wasInMinority != turn.IsInMinority;
         _wasInMinority = turn.IsInMinority;
         (_placement, _lastTicks) = (turn.Placement, now.Ticks);
         while (_previousPlacements is [var oldest, ..] && oldest.UntilTicks <= now.Ticks) _previousPlacements.RemoveAt(0);
