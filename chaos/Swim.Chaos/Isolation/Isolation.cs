@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Swim.Client;
 using Swim.Client.Jobs;
 
 namespace Swim.Chaos;
@@ -149,7 +148,7 @@ internal sealed class Isolation(IReadOnlyList<Instance> instances, Ledger ledger
         if (await Minority.TryAsync(jobs => jobs.CancelAsync(doomed.Job.Id))) _cancelledAt[doomed.Errand] = DateTimeOffset.UtcNow;
     }
 
-    private Task EnqueueOnBothSidesAsync() => Task.WhenAll(
+    private Task<JobInfo[]> EnqueueOnBothSidesAsync() => Task.WhenAll(
         from side in new[] { Majority, Minority }
         from number in Enumerable.Range(0, FewSamples)
         let contested = NewErrand(ErrandKind.Keyed, $"contested-{number}")

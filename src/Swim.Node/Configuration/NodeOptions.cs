@@ -184,12 +184,12 @@ public sealed record NodeOptions
     internal TimeSpan LinkTestPeriod { get; init; } = LinkMonitor.DefaultPeriod;
 
     /// <summary>
-    /// Gets the time that this node waits for a majority of a workflow's owners before it makes an irreversible decision alone, such as
-    /// failing a job or starting a compensation. The default is no limit, except 5 minutes for a failure handler with two owners.
+    /// Gets the time that this node waits for a majority before it starts the work that it has held back, and makes irreversible decisions
+    /// alone, such as starting a compensation. The default is no limit, except 5 minutes for a failure handler with two owners.
     /// </summary>
     /// <remarks>
     /// Use <see cref="TimeSpan.Zero"/> to never wait, or <see cref="Timeout.InfiniteTimeSpan"/> for no limit. A node that decides alone can
-    /// compensate or fail work that has succeeded on the other side of a network partition. Use the same value on every node.
+    /// run, compensate or fail work that the other side of a network partition has cancelled or finished. Use the same value on every node.
     /// </remarks>
     public TimeSpan? DecideAloneAfter { get; init; }
 

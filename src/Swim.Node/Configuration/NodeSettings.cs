@@ -97,7 +97,7 @@ internal static class NodeSettings
         // Details: In C#, `infinite` is `Timeout.InfiniteTimeSpan`.
         // Links: [irreversible decision waits for a majority](docs/operations/troubleshooting.md#work-waits-for-a-quorum)
         new("decide-alone-after", "TIME",
-            "How long an irreversible decision waits for a majority of the workflow's owners before this node makes it alone. Use 0 to "
+            "How long this node waits for a majority before it starts held work and makes irreversible decisions alone. Use 0 to "
             + "never wait, or 'infinite' for no limit. The same on every node. "
             + "Default: 'infinite', but 5m for a failure handler with two owners.",
             DecideAloneAfter),

@@ -36,7 +36,7 @@ public sealed class OldAttemptsTests
         [SwimTask("hooks:deliver")]
         public void Deliver(TaskContext task)
         {
-            task.Logger.LogWarning("The endpoint is down");
+            task.Logger.Log(LogLevel.Warning, default, "The endpoint is down", null, static (text, _) => text);
             if (task.Attempt % 2 == 1) throw task.Snooze(TimeSpan.FromSeconds(1));
             if (task.IsLastAttempt) journal.Add($"last {task.Attempt}");
             throw new IOException("The endpoint is down.");

@@ -1,7 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Workflows;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Workloads;
 using Xunit;
