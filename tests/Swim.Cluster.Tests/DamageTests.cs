@@ -77,9 +77,9 @@ public sealed class DamageTests
         var options = OptionsOf(home);
         await WithNodeAsync(options, static client => client.RunAsync(Echo));
         await WithNodeAsync(options, static client => client.RunAsync(Echo));
-        var log = Assert.Single(home.GetFiles("cells-*.log")).FullName;
-        if (fault == "cut") await File.WriteAllBytesAsync(log, (await File.ReadAllBytesAsync(log))[..100]);
-        else if (fault == "missing") File.Delete(log);
+        var logs = home.GetFiles("cells-*.log").Select(static file => file.FullName).Order(StringComparer.Ordinal).ToList();
+        if (fault == "cut") await File.WriteAllBytesAsync(logs[^1], (await File.ReadAllBytesAsync(logs[^1]))[..100]);
+        else if (fault == "missing") logs.ForEach(File.Delete);
         else Damage(home.FullName);
         var seeded = options with { Seeds = [new("127.0.0.1", 1)], InitialMembers = 1 };
         var refused = await Assert.ThrowsAsync<DamagedStateException>(() => NodeHost.StartAsync(seeded));
@@ -94,7 +94,7 @@ public sealed class DamageTests
     {
         await using var cluster = await TestCluster.StartAsync(2, static (_, options) => options with { Replicas = 1 });
         await cluster.StopNodeAsync(1);
-        File.Delete(Assert.Single(Directory.GetFiles(cluster.DirectoryOf(1), "cells-*.log")));
+        Array.ForEach(Directory.GetFiles(cluster.DirectoryOf(1), "cells-*.log"), File.Delete);
         await Assert.ThrowsAsync<DamagedStateException>(() => cluster.StartNodeAsync(1));
     }
 

@@ -163,6 +163,7 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         if (answer.Error is not { } error) return null;
         var rejection = CallFailure.Describe((StatusCode)answer.Status, error);
         span.Failed(rejection);
+        client.RecordRejection(rejection);
         return new BatchResult(rejection);
     }
 

@@ -215,7 +215,7 @@ public sealed partial class SwimClient : IDisposable
     }
 
     // Any retries are used up by now. A node that doesn't respond is a different problem, which the health check finds by itself.
-    private void RecordRejection(SwimException failure)
+    internal void RecordRejection(SwimException failure)
     {
         if (failure is { Retryable: true, Code: not (CallFailure.Unreachable or CallFailure.Timeout or CallIds.Ahead) })
             Rejections.Add(failure.Code, failure.Message);

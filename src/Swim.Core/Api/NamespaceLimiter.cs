@@ -37,7 +37,7 @@ internal sealed class NamespaceLimiter(TurnContext turn, CellStore store)
         var parts = account.Reports.Values.Concat(account.Admitted.Values).Select(static part => part.Use);
         var usage = new NamespaceUse(parts.Sum(static part => part.Workflows), parts.Sum(static part => part.Queued));
         if (command.Id == default || account.Admitted.ContainsKey(command.Id)) return usage;
-        if (!command.MayExceedCapacity && CheckCapacity(limits, usage) is { } full) return full;
+        if (CheckCapacity(limits, command.MayExceedCapacity ? HalfOf(usage) : usage) is { } full) return full;
         if (ChargeRateLimit(account, limits) is { } rejection) return rejection;
         account.Admitted[command.Id] = (new NamespaceUse(1, command.Tasks), turn.Now.Ticks);
         return usage;
@@ -54,6 +54,9 @@ internal sealed class NamespaceLimiter(TurnContext turn, CellStore store)
             foreach (var expired in account.Admitted.Where(entry => IsExpired(entry.Value.Ticks))) account.Admitted.Remove(expired.Key);
         }
     }
+
+    // Each sender needs room for one recipient. More than twice the limit is therefore work that multiplies, and must be stopped.
+    private static NamespaceUse HalfOf(NamespaceUse usage) => new(usage.Workflows / 2, usage.Queued / 2);
 
     /// <summary>Returns the rejection for new work at this usage, or null if the namespace has room.</summary>
     public static Refused? CheckCapacity(NamespaceLimits limits, NamespaceUse usage) =>

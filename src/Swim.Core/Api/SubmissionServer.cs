@@ -87,6 +87,7 @@ internal sealed class SubmissionServer(
         KeyDecision.Store or KeyDecision.Repeat => Store(pending, submit),
         KeyDecision.StoreWithArgumentsOf(var newer) => Store(pending, JobKeys.LateReplacements.WithArgumentsOf(newer, submit)),
         KeyDecision.Supersede(var newer) => Store(pending, submit, supersededBy: newer),
+        KeyDecision.Skip when Keys.MustRejectSkip(submit) => MinorityAnswers.SkipUnconfirmed,
         KeyDecision.Skip(var holder) => JobKeys.Skip(pending.Caller, submit, holder),
         KeyDecision.Reject(var rejection) => rejection,
         _ => throw new InvariantException("every decision about a key has an action"),

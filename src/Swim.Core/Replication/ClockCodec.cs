@@ -28,9 +28,9 @@ internal static class ClockCodec
                 static (ref to, response) => to.Write(response.StepMs),
                 static (ref from, response) => response with { StepMs = ReadMs(ref from) })
             .Then(
-                static response => response.AwaitsSurvivors,
-                static (ref to, response) => to.Write(response.AwaitsSurvivors),
-                static (ref from, response) => response with { AwaitsSurvivors = from.ReadBoolean() }));
+                static response => response.AwaitedSurvivors.Count > 0,
+                static (ref to, response) => to.WriteList(response.AwaitedSurvivors, static (ref inner, node) => inner.Write(node.Value)),
+                static (ref from, response) => response with { AwaitedSurvivors = from.ReadList(static (ref inner) => inner.ReadNode()) }));
 
         // A full disk is encoded as a clock that is off by one millisecond.
         table.Add(MessageType.ClockOff, new WireForm<ClockOff>(

@@ -116,7 +116,7 @@ internal sealed partial class ClockMonitor(TurnContext turn)
         turn.Send(from, new ClockTell(request.AskedTicks, turn.Now.WallMs, IsEvaluated && OffByMs == 0)
         {
             StepMs = PendingStepMs,
-            AwaitsSurvivors = turn.AwaitsSurvivors,
+            AwaitedSurvivors = turn.AwaitedSurvivors,
         });
     }
 
@@ -265,8 +265,8 @@ internal sealed record ClockTell(long AskedTicks, long WallMs, bool IsRight) : P
     /// </summary>
     internal long StepMs { get; init; }
 
-    /// <summary>The sender's <see cref="TurnContext.AwaitsSurvivors"/>.</summary>
-    internal bool AwaitsSurvivors { get; init; }
+    /// <summary>The sender's <see cref="TurnContext.AwaitedSurvivors"/>.</summary>
+    internal IReadOnlyList<NodeId> AwaitedSurvivors { get; init; } = [];
 }
 
 /// <summary>

@@ -14,6 +14,15 @@ internal static class MinorityAnswers
         RetryAfter = TimeSpan.FromSeconds(1),
     };
 
+    /// <summary>The reply, below level 7, to a call that the rule of its job key would skip.</summary>
+    public static readonly Refused SkipUnconfirmed = new(
+        RefusalReason.Unavailable, JournalAgreement.NoQuorum,
+        "This node reaches no majority of the members, so it can't tell whether the job with this key is still open. "
+        + "Repeat the call on another node, or later. After 'swim level raise', nodes store such calls.")
+    {
+        RetryAfter = TimeSpan.FromSeconds(1),
+    };
+
     extension(TurnContext turn)
     {
         /// <summary>

@@ -50,8 +50,8 @@ internal sealed class TurnContext(ReplicaSettings settings, Prng prng)
     /// <summary>This node's side while <see cref="IsInMinority"/> is true, and otherwise null.</summary>
     public MinoritySide? Minority { get; set; }
 
-    /// <summary>True after a graceful restart, until this node knows that no member that outlasted it is acting alone.</summary>
-    public bool AwaitsSurvivors { get; set; }
+    /// <summary>The members that may have acted alone since this node's graceful shutdown, and that it still waits for.</summary>
+    public IReadOnlyList<NodeId> AwaitedSurvivors { get; set; } = [];
 
     public void Begin(Now now, Outbox outbox) => (Now, Outbox) = (now, outbox);
 

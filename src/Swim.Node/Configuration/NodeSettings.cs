@@ -95,7 +95,7 @@ internal static class NodeSettings
             (o, v) => o with { WorkerBreaker = v }),
 
         // Details: In C#, `infinite` is `Timeout.InfiniteTimeSpan`.
-        // Links: [irreversible decision waits for a majority](docs/operations/troubleshooting.md#work-waits-for-a-quorum)
+        // Links: [waits for a majority](docs/operations/troubleshooting.md#work-waits-for-a-quorum)
         new("decide-alone-after", "TIME",
             "How long this node waits for a majority before it starts held work and makes irreversible decisions alone. Use 0 to "
             + "never wait, or 'infinite' for no limit. The same on every node. "

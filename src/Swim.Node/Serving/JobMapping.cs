@@ -63,7 +63,8 @@ internal static class JobMapping
 
     public static WorkflowId? OriginOf(SubmitWorkflowRequest request)
     {
-        if (request.EnqueuedBy.Length == 0) return null;
+        // No handler waits for an outbox row, so its origin matters only for the cancellation of a reusable key.
+        if (request is { EnqueuedBy: "" } or { FromOutbox: true, HasKeyRule: false }) return null;
         return WorkflowId.TryParse(request.EnqueuedBy, out var origin)
             ? origin
             : throw ApiErrors.Invalid("enqueued_by must be the 32 hexadecimal digits of a workflow's ID, or empty.");

@@ -260,6 +260,20 @@ public sealed class MinorityKeyTests
         Assert.Equal(["majority"], _started);
     }
 
+    [Fact]
+    public void Below_level_7_a_call_is_rejected_instead_of_skipped_for_a_job_that_may_have_finished()
+    {
+        _cluster = new KernelCluster(3);
+        _cluster.CatchUp();
+        Submit(2, Delayed("first", KeyPolicy.SkipWhileOpen));
+        _cluster.RunFor(1_000);
+        _cluster.Cut(1);
+        _cluster.RunFor(30_000);
+
+        AssertUnavailable(_cluster.Ask(1, Job("second", KeyPolicy.SkipWhileOpen), 30_000));
+        Assert.False(Submit(2, Job("second", KeyPolicy.SkipWhileOpen)).Existing);
+    }
+
     private static void AssertUnavailable(Reply reply) => Assert.Equal(RefusalReason.Unavailable, Assert.IsType<Refused>(reply).Reason);
 
     private void Start(int nodes, int[]? cut = null, TimeSpan? decideAloneAfter = null)

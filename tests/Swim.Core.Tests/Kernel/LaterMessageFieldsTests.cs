@@ -60,7 +60,7 @@ public sealed class LaterMessageFieldsTests
         AssertSkips(First<Forward>(static one => one.Command.By is not null), 2, 4);
         AssertSkips(First<Forward>(static one => one.Command is ScheduleCommand), 2, 6);
         AssertSkips(First<ForwardAnswer>(static one => one.Reply is HistoryShown { WithSignals: true }), 2, 1, 0);
-        AssertSkips(First<ForwardAnswer>(static one => one.Reply is Shown { View.Facts: not null }), 2, 3, 2, 6, 0);
+        AssertSkips(First<ForwardAnswer>(static one => one.Reply is LogsShown { Task.DroppedAttempts: > 0 }), 2, 1);
     }
 
     private static T First<T>(Func<T, bool>? holds = null) => PeerSamples.All().OfType<T>().First(holds ?? (static _ => true));

@@ -28,7 +28,9 @@ public sealed class LookupAfterPartitionTests
     [Fact]
     public void A_former_stand_in_does_not_deny_what_it_has_yet_to_hand_over()
     {
-        var cluster = Started(4);
+        // A node that returns from a minority denies nothing until it has repaired.
+        var cluster = new KernelCluster(4, adjust: KernelCluster.DecidingAlone);
+        cluster.CatchUp();
         var standIn = Enumerable.Range(1, 4).Except(OwnersOf(cluster)).Single();
         AcceptAlone(cluster, standIn);
 

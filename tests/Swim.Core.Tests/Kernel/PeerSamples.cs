@@ -187,7 +187,7 @@ internal static class PeerSamples
         yield return new PushAck(17, 5, 12);
         yield return new ClockAsk(long.MaxValue);
         yield return new ClockTell(-5, 1_700_000_000_000, true) { StepMs = -3_600_000 };
-        yield return new ClockTell(-1, 1_700_000_000_000, true) { AwaitsSurvivors = true };
+        yield return new ClockTell(-1, 1_700_000_000_000, true) { AwaitedSurvivors = [new NodeId(2), new NodeId(3)] };
         yield return new ClockOff(-3_600_000);
         yield return new ClockOff(0) { IsDiskFull = true };
         yield return new ClockAhead(20_000);

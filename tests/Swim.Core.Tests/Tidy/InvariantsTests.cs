@@ -10,6 +10,7 @@ public sealed partial class InvariantsTests
 
     private static readonly SortedSet<string> Checkers =
         [.. Repository.Files("tests/Swim.Simulation/Checkers", ".cs").Concat(Repository.Files("tests/Swim.Simulation/Outside", ".cs"))
+            .Concat(Repository.Files("tests/Swim.Simulation/Backlogs", ".cs"))
             .SelectMany(static file => CheckerName().Matches(Repository.Read(file))).Select(static found => found.Groups[1].Value)];
 
     private static readonly Dictionary<string, string> TestFiles = Repository.Files("tests", ".cs")

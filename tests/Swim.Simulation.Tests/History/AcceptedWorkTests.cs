@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Replication;
+using Swim.Core.Primitives;
 using Swim.Core.State;
 using Swim.Simulation.Backlogs;
 using Swim.Simulation.Scenarios;
@@ -102,6 +103,34 @@ public sealed class AcceptedWorkTests
         cluster.Run(20);
 
         Assert.InRange(cluster[0].WorkflowCount, 11, 16);
+    }
+
+    [Fact]
+    public void A_job_that_has_not_started_is_no_sender()
+    {
+        var cluster = Start(MemoryShares.Unbounded);
+        Assert.Null(cluster.Ask(new NamespacesCommand(new NamespaceLimits("default", Workflows: 1))) as Refused);
+        var delayed = Assert.IsType<Submitted>(cluster.Ask(SealingCluster.Submission("delayed", Jobs.JobCluster.Delayed)));
+        cluster.Run(2);
+
+        Assert.IsType<Refused>(cluster.Ask(SealingCluster.Submission("next") with { EnqueuedBy = delayed.Id }));
+    }
+
+    [Fact]
+    public void Work_that_multiplies_stops_at_twice_the_limit_of_its_namespace()
+    {
+        var cluster = Start(MemoryShares.Unbounded);
+        Assert.Null(cluster.Ask(new NamespacesCommand(new NamespaceLimits("default", Workflows: 5))) as Refused);
+        WorkflowId? sender = null;
+
+        for (var job = 0; job < 20; job++)
+        {
+            var next = SealingCluster.Submission($"{job}", """{"tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":600000}}]}""");
+            if (cluster.Ask(next with { EnqueuedBy = sender }) is Submitted stored) sender = stored.Id;
+            cluster.Run(1);
+        }
+
+        Assert.InRange(cluster[0].WorkflowCount, 6, 10);
     }
 
     [Fact]

@@ -89,6 +89,23 @@ public sealed class MinorityTests(ITestOutputHelper output)
         Assert.DoesNotContain(Enumerable.Range(0, 3), IsInMinority);
     }
 
+    // Node 0 never saw node 1 return, so it learns only from node 2 that it must wait for it.
+    [Fact]
+    public void A_node_also_waits_for_those_that_outlasted_its_survivors()
+    {
+        Start(3);
+        StopInTurn(1, 0);
+        Restart(1);
+        StopInTurn(2, 1);
+
+        Restart(0);
+        Restart(2);
+        Assert.True(IsInMinority(0) && IsInMinority(2));
+        Restart(1);
+
+        Assert.DoesNotContain(Enumerable.Range(0, 3), IsInMinority);
+    }
+
     [Fact]
     public void Nodes_that_return_behind_a_partition_do_not_overrule_the_one_that_acts_alone()
     {

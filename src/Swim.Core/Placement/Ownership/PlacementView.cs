@@ -49,9 +49,6 @@ internal sealed class PlacementView
     /// <summary>True if this node is cut off, and the other members have taken over its work.</summary>
     internal bool IsDemoted => Connectivity.IsDemoted(Self);
 
-    /// <summary>True if the ring has three or more members, and at most half of them are believed to be up.</summary>
-    internal bool LacksMajority => Map.Members.Length >= 3 && 2 * LiveMembers <= Map.Members.Length;
-
     /// <summary>
     /// Gets the number of members on the ring that are believed to be up. It includes this node, unless this node is leaving.
     /// </summary>
@@ -161,7 +158,7 @@ internal sealed class PlacementView
         foreach (var owner in Map.HomeOwners(bucket))
         {
             if (_withdrawn.Contains(owner)) withdrawn ??= owner;
-            else if (!IsDown(owner)) present++;
+            else if (CanWrite(owner)) present++;
         }
 
         return 2 * present > Map.HomeOwners(bucket).Length ? null : withdrawn;

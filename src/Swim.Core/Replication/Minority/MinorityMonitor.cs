@@ -13,8 +13,8 @@ namespace Swim.Core.Replication;
 /// <item>A member is reachable unless it is down or silent (<see cref="PeerSilence"/>).</item>
 /// <item>Among three or more members, a node that reaches at most half is in a minority, unless all the others have shut down
 /// gracefully.</item>
-/// <item>The members that outlast a graceful shutdown may therefore be acting alone. So after such a shutdown, a node must repair with
-/// each of them, or hear from a member that doesn't wait for them. It is in a minority while one of them is unreachable.</item>
+/// <item>The members that outlast a graceful shutdown may therefore be acting alone. So after such a shutdown, a node waits for them
+/// (<see cref="SurvivorWait"/>), and is in a minority while one of them is unreachable.</item>
 /// <item>When a majority returns, the node stays in the minority until it has repaired with all members that it reaches.</item>
 /// <item>After <see cref="ReplicaSettings.DecideAloneAfter"/>, the node acts as if it had a majority.</item>
 /// </list>
@@ -27,11 +27,9 @@ internal sealed class MinorityMonitor(TurnContext turn, Repairer repairer, Repai
     private static readonly TimeSpan StragglerWait = TimeSpan.FromSeconds(3);
 
     private readonly PeerSilence _silence = new(turn);
+    private readonly SurvivorWait _survivors = new(turn);
     private readonly HashSet<NodeId> _repaired = [];
     private List<NodeId> _members = [];
-
-    // The members that were up when this node shut down gracefully, and that it still waits for. It is null before the first placement.
-    private SortedSet<NodeId>? _survivors;
 
     // When the majority was lost, and when it returned. The second is null unless this node is repairing, and both are null afterward.
     private long? _lostTicks;
@@ -40,14 +38,13 @@ internal sealed class MinorityMonitor(TurnContext turn, Repairer repairer, Repai
     public void OnPlacement()
     {
         var placement = turn.Placement;
-        _survivors ??= placement.WasStopped(turn.Self, placement.Epoch - 1) ? [.. placement.LivePeers] : [];
 
         // A dead member whose address another member has taken can't be running.
         var records = placement.OtherHolders.Append(turn.Self).Select(placement.Find).OfType<MemberRecord>().ToList();
         var taken = records.Where(static member => member.IsLive).Select(AddressOf).ToHashSet();
         _members = [.. records.Where(member => member.IsOnRing && (member.IsLive || !taken.Contains(AddressOf(member))))
             .Select(static member => member.Id)];
-        if (_survivors.Count > 0) _survivors.IntersectWith(_members);
+        _survivors.OnPlacement(_members);
         _silence.OnPlacement();
         Evaluate();
     }
@@ -59,9 +56,8 @@ internal sealed class MinorityMonitor(TurnContext turn, Repairer repairer, Repai
 
         // An exchange that began before the silence would miss what the peer has stored since.
         if (hasReturned) repairer.Reopen(from);
-        var isCleared = _survivors is { Count: > 0 } && message is ClockTell { AwaitsSurvivors: false };
-        if (isCleared) _survivors!.Clear();
-        if (hasReturned || isCleared) Evaluate();
+        var isAboutSurvivors = message is ClockTell tell && _survivors.OnReport(from, tell.AwaitedSurvivors, _members);
+        if (hasReturned || isAboutSurvivors) Evaluate();
         return message is ClockTell { AskedTicks: PeerSilence.PingTicks };
     }
 
@@ -71,12 +67,14 @@ internal sealed class MinorityMonitor(TurnContext turn, Repairer repairer, Repai
     public void OnRepairCompleted(NodeId peer)
     {
         if (_returnedTicks is not null) _repaired.Add(peer);
-        if (_survivors!.Remove(peer) || _returnedTicks is not null) Evaluate();
+        if (_survivors.OnRepairCompleted(peer) || _returnedTicks is not null) Evaluate();
     }
 
     public void OnTick()
     {
-        if (_silence.TryRunRound() || _returnedTicks is not null) Evaluate();
+        var isRound = _silence.TryRunRound();
+        if (isRound) _survivors.AskForReports();
+        if (isRound || _returnedTicks is not null) Evaluate();
         if (_returnedTicks is null) return;
         foreach (var peer in FindUnrepaired()) repairer.Open(peer);
     }
@@ -87,17 +85,18 @@ internal sealed class MinorityMonitor(TurnContext turn, Repairer repairer, Repai
 
     private bool HasStopped(NodeId member) => turn.Placement.WasStopped(member, turn.Placement.EpochOf(member));
 
-    // No exchange can complete with a member whose disk is full or whose clock is wrong.
-    private List<NodeId> FindUnrepaired() =>
-        [.. turn.Placement.LivePeers.Where(peer => IsReachable(peer) && turn.Placement.CanWrite(peer) && !_repaired.Contains(peer))];
+    // No exchange can complete with a member whose disk is full or whose clock is wrong. A node that has withdrawn completes none either,
+    // but it plans nothing until it has caught up.
+    private List<NodeId> FindUnrepaired() => turn.Placement.Withdrawn.Contains(turn.Self)
+        ? []
+        : [.. turn.Placement.LivePeers.Where(peer => IsReachable(peer) && turn.Placement.CanWrite(peer) && !_repaired.Contains(peer))];
 
     private void Evaluate()
     {
-        turn.AwaitsSurvivors = _survivors!.Count > 0;
         var missing = _members.FindAll(member => !IsReachable(member));
         var lacksMajority = 2 * missing.Count >= _members.Count && !missing.TrueForAll(HasStopped);
         if (_members.Count >= MembersMin && lacksMajority) Hold(MinorityText.LacksMajority(turn, repairedPeers, missing, _members.Count));
-        else if (_members.Count >= MembersMin && missing.FindAll(_survivors.Contains) is [_, ..] survivors)
+        else if (_members.Count >= MembersMin && missing.FindAll(turn.AwaitedSurvivors.Contains) is [_, ..] survivors)
             Hold(MinorityText.AwaitsSurvivors(turn, repairedPeers, survivors));
         else if (_lostTicks is not null) ResumeWhenRepaired(missing);
     }

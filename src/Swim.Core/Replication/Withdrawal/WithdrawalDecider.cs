@@ -91,7 +91,9 @@ internal sealed class WithdrawalDecider(TurnContext turn, CellStore store, Owner
         }
     }
 
-    private IEnumerable<NodeId> LiveOwners => OtherOwners.Where(owner => !turn.Placement.IsDown(owner));
+    // An owner with a full disk answers neither requests nor repairs, so it counts as down.
+    private IEnumerable<NodeId> LiveOwners =>
+        OtherOwners.Where(owner => turn.Placement.CanWrite(owner) || turn.Placement.Withdrawn.Contains(owner));
 
     private IEnumerable<int> OwnedBuckets =>
         Enumerable.Range(0, Buckets.Count).Where(bucket => turn.Placement.Map.IsHomeOwner(bucket, turn.Self));
@@ -189,7 +191,7 @@ internal sealed class WithdrawalDecider(TurnContext turn, CellStore store, Owner
         var (ample, usable) = (0, 0);
         foreach (var owner in owners)
         {
-            if (owner == turn.Self || turn.Placement.IsDown(owner)) continue;
+            if (owner == turn.Self || !turn.Placement.CanWrite(owner)) continue;
             // An owner that hasn't responded is no reason either to withdraw or to return.
             var room = _responsesByPeer.GetValueOrDefault(owner).Response?.Room ?? Room.Scarce;
             if (room == Room.Ample) ample++;

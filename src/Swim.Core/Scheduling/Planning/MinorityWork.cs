@@ -28,6 +28,9 @@ internal sealed class MinorityWork(TurnContext turn, CellStore store, Replicatio
         // A workflow method needs a quorum of its owners, and so does its cancellation.
         if (cells!.MethodRoot is not null) return false;
 
+        // A lock must expire on each side, or it would stay taken for as long as the partition lasts.
+        if (root.Submission?.Key.StartsWith(KeyArbiter.LockPrefix, StringComparison.Ordinal) == true) return false;
+
         // Applications save their schedules on both sides, and each side would submit the same occurrence.
         if (ScheduleVersions.IsSchedule(root.Id) || (root.Submission is { Key: var key } && Timetables.IsRunKey(key))) return true;
         var others = turn.Placement.Map.HomeOwners(root.Bucket).ToArray()

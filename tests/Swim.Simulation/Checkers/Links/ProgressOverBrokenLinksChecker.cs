@@ -1,4 +1,5 @@
 using Swim.Core.Primitives;
+using Swim.Simulation.Evidence;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Workloads;
 

@@ -64,9 +64,12 @@ internal sealed class AcceptedWorkGate(TurnContext turn, CellStore store, OwnerM
 
     private static bool IsAboutDisk(Refused overload) => overload.Code == "DISK_FULL";
 
-    // Any client can name a sender, and the outbox names one that has long finished. Only the sender's owners can tell.
+    private static bool CanSend(WorkflowCells sender, string @namespace) => sender.Submission?.Namespace == @namespace
+        && DerivedRun.Of(sender).IsOpen && (sender.MethodRoot is not null || sender.HasStarted || sender.Phase != WorkflowPhase.Active);
+
+    // Any client can name a sender, and only the sender's owners can tell whether it is running.
     private WorkflowId? SenderOf(SubmitCommand submit) => submit.EnqueuedBy is { } id
-        && (store.Find(id) is { } sender ? DerivedRun.Of(sender).IsOpen : !turn.Placement.Acts(Buckets.BucketOf(id.Place)))
+        && (store.Find(id) is { } sender ? CanSend(sender, submit.Namespace) : !turn.Placement.Acts(Buckets.BucketOf(id.Place)))
         ? id
         : null;
 

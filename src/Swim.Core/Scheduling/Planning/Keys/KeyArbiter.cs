@@ -33,8 +33,11 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
     /// <summary>How often to try again while a decision depends on repairs, on time or on a majority, which wake no workflow.</summary>
     public const long PollMs = 2_000;
 
+    /// <summary>Begins the key of a workflow that is the lease of a lock on a Hangfire recurring job.</summary>
+    public const string LockPrefix = "hf-lock/";
+
     // Swim generates the keys with these prefixes, and all submissions with such a key stand for the same work.
-    private static readonly string[] GeneratedPrefixes = ["hf/", "hf-lock/", "schedule/"];
+    private static readonly string[] GeneratedPrefixes = ["hf/", LockPrefix, "schedule/"];
 
     private long _nextSweepTicks = long.MinValue;
 
@@ -45,8 +48,10 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
 
     /// <summary>Returns true if a call with a reusable key is only stored, and its rule is applied when a majority returns.</summary>
     /// <remarks>Below level 7, a planner might let the held job supersede another.</remarks>
-    public bool MustHoldCall(SubmitCommand submit) =>
-        turn.IsInMinorityOrDemoted && !HasGeneratedPrefix(submit.Key) && store.System.Level.IsActive(ClusterVersion.V7);
+    public bool MustHoldCall(SubmitCommand submit) => NeedsMajority(submit) && store.System.Level.IsActive(ClusterVersion.V7);
+
+    /// <summary>Returns true if a call can be neither held nor skipped, because the job that seems open here may have finished.</summary>
+    public bool MustRejectSkip(SubmitCommand submit) => NeedsMajority(submit) && !MustHoldCall(submit);
 
     /// <summary>Returns the options to store for a new workflow, which say whether its key must be confirmed.</summary>
     public SubmissionOptions? MarkProposal(SubmitCommand submit, SubmissionOptions? options)
@@ -115,6 +120,8 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
     public bool IsLossConfirmed(WorkflowCells loser, WorkflowId holder) => !LossNeedsCheck(loser, holder)
         || (holds.Find(loser.Id, HeldDecisions.WholeWorkflow, DecisionKind.Key) is { HasPassed: true } decision
             && !UnsettledMembers(decision).Any());
+
+    private bool NeedsMajority(SubmitCommand submit) => turn.IsInMinorityOrDemoted && !HasGeneratedPrefix(submit.Key);
 
     private static bool HasGeneratedPrefix(string key) =>
         Array.Exists(GeneratedPrefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal));
