@@ -30,8 +30,8 @@ public sealed class MessagePageTests(Chromium chromium)
         await tab.SeesAsync("#step-4", "KEY_NOT_FOUND");
         await tab.SeesAsync("#step-5", "View job");
         await tab.SeesAsync("#step-6", "waiting for the recipient, which must start to handle it by");
-        await tab.SeesAsync("#step-7", "QUEUE_FULL");
-        await tab.SeesAsync("#step-7", "delivery is being retried");
+        await tab.SeesAsync("#step-14", "QUEUE_FULL");
+        await tab.SeesAsync("#step-14", "delivery is being retried");
         foreach (var width in new[] { 375, 1200 })
         {
             await tab.Page.SetViewportSizeAsync(width, 800);
@@ -68,13 +68,13 @@ public sealed class MessagePageTests(Chromium chromium)
         static web => web.MapSwim().AllowAnonymous(),
         "Swim:Node:MaxQueued=1");
 
-    // Returns the run's ID when only its last two steps are open.
+    // Returns the run's ID when its request waits and its last job is rejected.
     private static async Task<string> StartOrderAsync(TestApp app)
     {
         var run = await app.Client.EnqueueAsync((Order order) => order.RunAsync());
         await TestCluster.UntilAsync("the last messages wait", async () =>
             (await app.Client.ListStepsAsync(new() { WorkflowId = run.Id })).Steps is
-                [_, _, _, _, _, { State: V1.WorkflowStepState.Waiting }, { State: V1.WorkflowStepState.Retrying }]);
+                [_, _, _, _, _, { State: V1.WorkflowStepState.Waiting }, _, _, _, _, _, _, _, { State: V1.WorkflowStepState.Retrying }]);
         return run.Id;
     }
 
@@ -100,11 +100,10 @@ public sealed class MessagePageTests(Chromium chromium)
             await Task.WhenAny(stock.AskAsync(Stock.Reserve, 9));
             await Task.WhenAny(wf.WorkflowWithKey("nobody").SignalAsync(Stock.Delivered, 1));
 
-            // No worker has this handler, so the first job fills the queue, and the second is rejected until there is room.
+            // No worker has this handler, so the first job fills the queue, and the node admits only a few more.
             await wf.EnqueueAsync<IMailer>(mailer => mailer.Send("receipt"));
-            await Task.WhenAll(
-                stock.AskAsync(Stock.Count, new SendStepOptions { Deadline = wf.Now.AddHours(1) }),
-                wf.EnqueueAsync<IMailer>(mailer => mailer.Send("survey")));
+            Task count = stock.AskAsync(Stock.Count, new SendStepOptions { Deadline = wf.Now.AddHours(1) });
+            await Task.WhenAll([count, .. Enumerable.Range(0, 8).Select(_ => wf.EnqueueAsync<IMailer>(mailer => mailer.Send("survey")))]);
         }
     }
 

@@ -39,8 +39,8 @@ public sealed class LeaveTests
             Assert.Equal(2, (await client.RingAsync()).Members.Count);
         }
 
-        // The remaining cell is the language level, which every member stores.
-        Assert.Equal((0, 1), CellsOn(cluster.DirectoryOf(2), cluster[2].Id));
+        // The remaining cells are those about the language level, which every member stores.
+        Assert.Equal((0, 2), CellsOn(cluster.DirectoryOf(2), cluster[2].Id));
         await cluster.StopNodeAsync(2);
         await cluster.StartNodeAsync(2);
         await cluster.UntilAllSeeAsync(3);

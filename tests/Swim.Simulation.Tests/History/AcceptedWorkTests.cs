@@ -1,6 +1,5 @@
 using Swim.Core.Contract;
 using Swim.Core.Replication;
-using Swim.Core.Primitives;
 using Swim.Core.State;
 using Swim.Simulation.Backlogs;
 using Swim.Simulation.Scenarios;
@@ -121,16 +120,11 @@ public sealed class AcceptedWorkTests
     {
         var cluster = Start(MemoryShares.Unbounded);
         Assert.Null(cluster.Ask(new NamespacesCommand(new NamespaceLimits("default", Workflows: 5))) as Refused);
-        WorkflowId? sender = null;
 
-        for (var job = 0; job < 20; job++)
-        {
-            var next = SealingCluster.Submission($"{job}", """{"tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":600000}}]}""");
-            if (cluster.Ask(next with { EnqueuedBy = sender }) is Submitted stored) sender = stored.Id;
-            cluster.Run(1);
-        }
+        var replies = Enumerable.Range(0, 20).Select(job =>
+            cluster.Ask(new AdmitCommand("default", SealingCluster.Submission($"{job}").Id, 1) { MayExceedCapacity = true }));
 
-        Assert.InRange(cluster[0].WorkflowCount, 6, 10);
+        Assert.Equal(10, replies.TakeWhile(static reply => reply is not Refused).Count());
     }
 
     [Fact]
