@@ -236,8 +236,9 @@ internal abstract class ReplicaView
     };
 
     /// <summary>Says why this node rejects new work for lack of capacity, with the remedy. Null if it accepts new work.</summary>
-    internal string? OverloadReason =>
-        (Components.Writes.Memory.DescribeShortage() ?? Components.Planner.Waiting.Backlog.Rejection?.Message) is { } reason
+    /// <remarks>The host also asks before the node has joined, when there are no members to name.</remarks>
+    internal string? OverloadReason => Placement is not null
+        && (Components.Writes.Memory.DescribeShortage() ?? Components.Planner.Waiting.Backlog.Rejection?.Message) is { } reason
             ? $"New work is rejected. {reason}"
             : null;
 

@@ -107,12 +107,12 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
     /// </summary>
     public string? DescribeShortage()
     {
-        if (turn.Placement?.NeededOwners is [var needed, ..]) return WithdrawnRejection(needed).Message;
+        if (turn.Placement.NeededOwners is [var needed, ..]) return WithdrawnRejection(needed).Message;
         if (HasAmpleMemory(0) && !IsDiskShort) return null;
         var peers = _reportsByPeer.Select(static peer => (peer.Key, peer.Value.Report));
         foreach (var (node, report) in peers.Prepend((turn.Self, LocalReport)))
         {
-            if (turn.Placement?.Withdrawn.Contains(node) == true) continue;
+            if (turn.Placement.Withdrawn.Contains(node)) continue;
             if (report.IsDiskShort) return DiskFullRejection(node).Message;
             if (report.RejectsWorkflow(0) || report.Pressure >= MemoryPressure.Throttled) return DescribeFullOwner((node, report));
         }

@@ -83,7 +83,7 @@ public sealed class ReturnedChildTests
     [Trait("Speed", "Long")]
     public void Both_sides_of_a_partition_end_with_one_child(int node)
     {
-        var run = Start(new(decidesAlone: true), Waits);
+        var run = Start(new(decidesAlone: true) { Ack = AckLevel.All }, Waits);
         run.Nodes.CutOff(node);
         run.Nodes.Pass(60_000);
         var children = run.Nodes.Alive.Select(at => run.Show(run.Id, node: at).Tasks[0].Child!.Value).Distinct().ToList();

@@ -44,11 +44,13 @@ internal sealed class VirtualRun
     public static ulong HashOf<TIn, TOut>(Flow<TIn, TOut> flow) =>
         WorkflowId.FromKey("default", "k", Canonical(flow.ToDocument()), []).Content;
 
+    public AckLevel Ack { get; init; } = AckLevel.K;
+
     public VirtualRun Start(string document, string input = "")
     {
         var (definition, key) = (Canonical(document, input), $"{++_submitted}");
         Id = WorkflowId.FromKey("default", key, definition, Bytes(input));
-        var submit = new SubmitCommand(Id, "default", key, definition, Bytes(input), AckLevel.K) { By = Submitter };
+        var submit = new SubmitCommand(Id, "default", key, definition, Bytes(input), Ack) { By = Submitter };
         Assert.IsType<Submitted>(Nodes.Ask(submit));
         return this;
     }

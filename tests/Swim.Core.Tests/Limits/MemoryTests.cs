@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.State;
@@ -37,6 +38,16 @@ public sealed class MemoryTests
         Assert.InRange(Held(nodes, smallest), 12 * Mib, 18 * Mib);
         Assert.InRange(nodes.Started, 20, 40);
         Assert.Equal(WorkflowState.Succeeded, End(nodes, Submit(nodes, "next", Small)).State);
+    }
+
+    [Fact]
+    public void A_node_that_is_short_of_space_before_it_has_joined_reports_nothing_yet()
+    {
+        var node = new ReplicaCore(new ReplicaSettings(new NodeId(1), 7), new Prng(1));
+
+        node.OnDiskShort(true);
+
+        Assert.Equal((null, null, false), (node.OverloadReason, node.DegradedReason, node.CanRaiseLevel));
     }
 
     [Fact]
