@@ -248,6 +248,9 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
     {
         _reportedBytes = HeldBytes;
         _pushingPeers.RemoveWhere(turn.Placement.IsDown);
+
+        // A planner that hasn't pushed anything since its start would otherwise start tasks whose results don't fit.
+        if (store.Resources.Pressure >= MemoryPressure.Throttled) _pushingPeers.UnionWith(turn.Placement.LivePeers);
         foreach (var writer in _pushingPeers) turn.Send(writer, LocalReport);
     }
 

@@ -54,6 +54,7 @@ internal sealed class RolloutReadiness(
         if (placement.IsLeaving) return "The node is leaving.";
         if (FirstNameOf(peers, peer => placement.Find(peer)!.Meta.IsLeaving) is { } leaver) return $"Member {leaver} is still leaving.";
         if (!IsRingCurrent(placement)) return "The members have changed, and the ring has not followed yet.";
+        if (placement.Withdrawn.Contains(placement.Self)) return "The node has no room for its data. Give it more memory or disk space.";
         if (initialSync.Count > 0) return $"The node is still copying {initialSync.Count} buckets.";
         if (awaited.Count > 0) return $"The node has not exchanged its data with member {placement.NameOf(awaited[0])} yet.";
         // A node whose network doesn't work yet considers all other members dead, and must not report that it is ready.

@@ -34,6 +34,9 @@ internal sealed class LeaveCoordinator(
     private bool _isForced;
     private bool _isShuttingDown;
 
+    // True once all data is handed over, so that the node leaves in any case. `HasLeft` follows after the handover of limits.
+    private volatile bool _isCommitted;
+
     /// <summary>True once the node has handed over all its data and has told the members that it has left.</summary>
     public bool HasLeft { get; private set; }
 
@@ -52,14 +55,14 @@ internal sealed class LeaveCoordinator(
     }
 
     /// <summary>
-    /// Starts or cancels leaving. It is too late to cancel once <see cref="HasLeft"/> is true. <paramref name="force"/> stays in effect
+    /// Starts or cancels leaving. It is too late to cancel once the data is handed over. <paramref name="force"/> stays in effect
     /// until leaving is cancelled.
     /// </summary>
     public void SetLeaving(bool leave, bool force = false)
     {
         lock (_lock)
         {
-            if (HasLeft || _isShuttingDown) return;
+            if (_isCommitted || _isShuttingDown) return;
             (_isLeaveRequested, _isForced, StayedFor) = (leave, leave && (_isForced || force), null);
             state.SetDraining(leave, membership.AnnounceLeaving);
             if (!leave || _isPolling) return;
@@ -81,7 +84,7 @@ internal sealed class LeaveCoordinator(
     {
         if (membership.Members.Members.Values.Count(static member => member.State != MemberState.Left) <= 1)
         {
-            if (!HasLeft) await LogLostJobsAsync().ConfigureAwait(false);
+            if (!_isCommitted) await LogLostJobsAsync().ConfigureAwait(false);
             return;
         }
 
@@ -93,14 +96,14 @@ internal sealed class LeaveCoordinator(
 
         // The search only produces a warning, so it gets no more time than the shutdown takes anyway.
         using var searchTime = new CancellationTokenSource();
-        var search = membership.IsReady && !HasLeft ? LogStrandedAsync(searchTime.Token) : Task.CompletedTask;
+        var search = membership.IsReady && !_isCommitted ? LogStrandedAsync(searchTime.Token) : Task.CompletedTask;
 
         // A node that hasn't joined has no data to hand over.
-        if (membership.IsReady && !HasLeft) await HandOverAsync(time, cancel).ConfigureAwait(false);
-        
-        // If the time is up during the handover of limits, `HasLeft` is already true. A second announcement is ignored.
+        if (membership.IsReady && !_isCommitted) await HandOverAsync(time, cancel).ConfigureAwait(false);
+
+        // The time may be up during the handover of limits, before the announcement. A second one is ignored.
         membership.Leave();
-        if (!HasLeft && !membership.Members.Members.Values.Any(KeepsData)) await LogLostJobsAsync().ConfigureAwait(false);
+        if (!_isCommitted && !membership.Members.Members.Values.Any(KeepsData)) await LogLostJobsAsync().ConfigureAwait(false);
         await Task.Delay(ResponseTime, CancellationToken.None).ConfigureAwait(false);
         await searchTime.CancelAsync().ConfigureAwait(false);
         await search.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -140,7 +143,7 @@ internal sealed class LeaveCoordinator(
             // The time is up.
         }
 
-        if (!HasLeft) log.LeavesEarly(await DescribeRemainingWorkAsync().ConfigureAwait(false));
+        if (!_isCommitted) log.LeavesEarly(await DescribeRemainingWorkAsync().ConfigureAwait(false));
 
         TimeSpan Remaining() => new(Math.Max(0, (time - Stopwatch.GetElapsedTime(startedAt)).Ticks));
     }
@@ -164,7 +167,7 @@ internal sealed class LeaveCoordinator(
         try
         {
             while (!await TryLeaveAsync().ConfigureAwait(false)) await Task.Delay(PollPeriod, stopping).ConfigureAwait(false);
-            if (HasLeft) await Task.WhenAny(_callerNotified.Task, Task.Delay(CallerWaitTime, clock, stopping)).ConfigureAwait(false);
+            if (_isCommitted) await Task.WhenAny(_callerNotified.Task, Task.Delay(CallerWaitTime, clock, stopping)).ConfigureAwait(false);
             await Task.Delay(ResponseTime, clock, stopping).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
@@ -179,7 +182,7 @@ internal sealed class LeaveCoordinator(
             throw;
         }
 
-        if (HasLeft) await stopNode().ConfigureAwait(false);
+        if (_isCommitted) await stopNode().ConfigureAwait(false);
     }
 
     // Returns true if there is nothing more to wait for, because the node has left or leaving was cancelled.
@@ -210,13 +213,14 @@ internal sealed class LeaveCoordinator(
             }
 
             if (!isHandedOver) return false;
-            HasLeft = true;
+            _isCommitted = true;
         }
 
         if (stranded is { IsEmpty: false }) log.StrandsWork(stranded.Describe());
         else if (stranded is { IsComplete: false }) log.LeavesUnchecked();
         await state.HandOverLimitsAsync().ConfigureAwait(false);
         membership.Leave();
+        HasLeft = true;
         return true;
     }
 

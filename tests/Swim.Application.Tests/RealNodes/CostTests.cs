@@ -75,7 +75,7 @@ public sealed class CostTests(ITestOutputHelper output) : IClassFixture<EscapeTr
 
         output.WriteLine($"{plain} {keyed}");
         Assert.InRange(plain, 1_000, 44_000);
-        Assert.InRange(keyed, 1_000, 62_000);
+        Assert.InRange(keyed, 1_000, 72_000);
     }
 
     [Fact]

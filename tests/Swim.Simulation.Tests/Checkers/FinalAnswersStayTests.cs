@@ -62,8 +62,10 @@ public sealed class FinalAnswersStayTests
     {
         Workload? work = null;
         var flips = Scenario.Find(scenario)!;
-        var watched = flips with { Plan = (prng, nodes) => flips.Plan(prng, nodes) with { Clients = started => work = started } };
+        var watched = flips with { Plan = (prng, nodes) => Watch(flips.Plan(prng, nodes)) };
         Assert.Empty(ScenarioRunner.Run(watched, 4, seed).Broken);
         return work!;
+
+        ScenarioPlan Watch(ScenarioPlan plan) => plan with { Clients = plan.Clients + (started => work = started) };
     }
 }

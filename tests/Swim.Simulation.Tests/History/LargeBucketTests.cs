@@ -103,10 +103,9 @@ public sealed class LargeBucketTests
 
         for (var life = 0; life < 2; life++)
         {
-            var warnings = Warnings;
-            Assert.True(Watch(() => Warnings > warnings, 40));
-            Assert.InRange(_mostBytes, Small.ThresholdOf(MemoryPressure.Critical), Small.ThresholdOf(MemoryPressure.Critical) + Mib);
-            Assert.False(IsSettled);
+            Assert.True(Watch(() => _cluster[2].Placement?.Withdrawn.Count > 0, 40));
+            Assert.False(Watch(() => IsSettled, 10));
+            Assert.InRange(_mostBytes, Small.RefusesAt, Small.ThresholdOf(MemoryPressure.Critical) + Mib);
             if (life == 1) _memoryBytes *= 4;
             Restart();
         }

@@ -44,7 +44,7 @@ public sealed class SmallMemoryTests
         Assert.Contains("BUSY", _refusals);
         Assert.DoesNotContain("MEMORY_FULL", _refusals);
         // The lower end shows that some start found the node full.
-        Assert.InRange(heldAtStart.Max(), Shares.RefusesAt, Shares.Bytes / 3 * 2);
+        Assert.InRange(heldAtStart.Max(), NearlyFull, Shares.Bytes / 3 * 2);
         Assert.InRange(_accepted, 1_500, int.MaxValue);
     }
 
@@ -79,8 +79,11 @@ public sealed class SmallMemoryTests
     });
 
     /// <summary>Also counts the sealed workflows that a restart would load again.</summary>
+    // A node that stays full withdraws, and then gets no further work.
+    private static long NearlyFull => Shares.RefusesAt / 10 * 9;
+
     private static bool IsFull(SimNode node) =>
-        node.Replica!.FindInMemory(Buckets.System)?.Resources.Usage is { } use && use.TotalBytes + use.FreedBytes >= Shares.RefusesAt;
+        node.Replica!.FindInMemory(Buckets.System)?.Resources.Usage is { } use && use.TotalBytes + use.FreedBytes >= NearlyFull;
 
     private void Load(SealingCluster cluster, string json, double seconds)
     {

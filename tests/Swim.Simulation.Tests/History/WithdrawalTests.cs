@@ -150,7 +150,9 @@ public sealed class WithdrawalTests
         _cluster.Restart(Short);
         _cluster.Run(10);
         Assert.InRange(_cluster[Short].HeldBytes, 0, SmallBytes * 13 / 16);
-        Assert.Null(_cluster[Short].WhyUnsettled);
+
+        // A rollout that stopped the next node now would leave a single copy.
+        Assert.Contains("no room", _cluster[Short].WhyUnsettled, StringComparison.Ordinal);
         RunJob("passes", Short);
 
         _cluster.Nodes[1].Crash(losesPower: false);

@@ -139,7 +139,7 @@ public sealed class QuorumTests
 
         var late = cluster.Submit(Statement.Charge);
         cluster.AssertWait(orders);
-        var job = Assert.IsType<Submitted>(cluster.Ask(SealingCluster.Submission("job", JobCluster.Quick), 0));
+        var job = Assert.IsType<Submitted>(cluster.Ask(SealingCluster.Submission($"{1:x32}", JobCluster.Quick), 0));
         var shown = Assert.IsType<Shown>(cluster.Ask(new GetCommand(Caller.Namespace, job.Id, TimeSpan.FromSeconds(10)), 0));
 
         Assert.Equal(TaskState.Succeeded, shown.View.Tasks[0].State);

@@ -72,7 +72,7 @@ internal sealed class Backlog : IChecker, IObserver
     /// <summary>Returns a key that looks generated, and so needs no quorum.</summary>
     public string NewKey()
     {
-        for (; ;)
+        for (; ; )
         {
             var key = $"{Caller.Prng.NextUInt64():x16}{Caller.Prng.NextUInt64():x16}";
             if (Buckets.BucketOf(WorkflowId.PlaceOf(Caller.Namespace, key)) < BucketsUsed) return key;

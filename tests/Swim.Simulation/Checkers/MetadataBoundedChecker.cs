@@ -21,8 +21,8 @@ internal sealed class MetadataBoundedChecker(Workload work) : IChecker
     public string? FindViolation(Simulator cluster)
     {
         if (!work.IsSettled) return "a client still waits for its answer";
-        // The cluster keeps its origin, and its language level.
-        const int Kept = 1;
+        // The cluster keeps its origin, its language level, and the mark of a new cluster.
+        const int Kept = 2;
         var forgetting = cluster.World.Retention;
         var round = forgetting.HintTtl + (cluster.Nodes.Count * TurnMax);
         var lagMax = 2 * forgetting.Grace > round ? 2 * forgetting.Grace : round;

@@ -76,8 +76,12 @@ internal sealed class WithdrawalDecider(TurnContext turn, CellStore store, Owner
     private bool IsNeeded => MajorityRoom == Room.None;
 
     // A new owner is often full of history that it is about to archive, and `CopyThrottle` slows its copy down instead.
-    private bool IsOutOfRoom => memory.Room == Room.None || (store.Resources.IsMemoryFull && initialSync.Count == 0
-        && (store.Resources.Pressure >= MemoryPressure.Throttled || turn.Now.Since(_scarceSinceTicks!.Value) >= ArchivingTimeout));
+    private bool IsOutOfRoom => initialSync.Count > 0
+        ? memory.Room == Room.None && (memory.IsDiskShort || HasArchivingTimedOut)
+        : memory.Room == Room.None
+            || (store.Resources.IsMemoryFull && (store.Resources.Pressure >= MemoryPressure.Throttled || HasArchivingTimedOut));
+
+    private bool HasArchivingTimedOut => turn.Now.Since(_scarceSinceTicks!.Value) >= ArchivingTimeout;
 
     // The members that share a bucket with this node.
     private SortedSet<NodeId> OtherOwners

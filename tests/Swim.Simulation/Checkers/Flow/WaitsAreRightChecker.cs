@@ -24,7 +24,8 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
         if (write.IsClaim) return OfClaim(write);
         if (Ledger.ClaimOf(state, task) is not { } claim || status.State is TaskState.Cancelled or TaskState.Pending) return null;
         if (status.Detail.Failure.Code == "WINNER_CHANGED" || IsOfEarlierRound(write)) return null;
-        if (EventFor(state, task, claim) is not var (stamp, _)) return wallMs >= DeadlineOf(claim) ? null : "ends before its time";
+        if (EventFor(state, task, claim) is not var (stamp, _))
+            return wallMs + WaitForKeyMs(state, task, claim) >= DeadlineOf(claim) ? null : "ends before its time";
         MetOf(write).Add((state.Cells.Root!, RoundOf(state, state.Cells.StatusOf(task)!.Generation), stamp));
         return status.State.IsTerminal() ? Compare(write.End, DueOf(state, task, claim)) : null;
     }
@@ -52,6 +53,13 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
 
     private static bool IsOfEarlierRound(FlowWrite write) => write.Status.State == TaskState.Succeeded
         && write.Status.Detail.StartedUnixMs != write.State.Cells.StatusOf(write.Task)!.Detail.StartedUnixMs;
+
+    // A workflow's first delay counts from its submission, even if the workflow has waited for its key.
+    private static long WaitForKeyMs(FlowState state, int task, FlowClaim claim) =>
+        claim.Written.Action == FlowAction.Delay && state.Cells is { IsKeyGuarded: true, Generation: 0 } cells
+        && cells.Definition!.Tasks[task].IsInitialDelay
+            ? Math.Max(0, claim.WallMs - cells.Created.PhysicalMs)
+            : 0;
 
     private static long DeadlineOf(FlowClaim claim) =>
         claim.Written.Action == FlowAction.Time ? claim.Written.Ms
