@@ -20,7 +20,7 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
         Writes = new RunWriter(Turn, Store);
         Replicator = new Replicator(Turn, Store, Writes, listener: this, archiveUser: this);
         Demoted = new DemotedWork(Turn, Store, Replicator.Acks);
-        Minority = new MinorityMonitor(Turn, Replicator.Repairer, Replicator.RepairedPeers, OnPlannerRoleChanged);
+        Minority = new MinorityMonitor(Turn, Store, Replicator.Repairer, Replicator.RepairedPeers, OnPlannerRoleChanged);
         MinorityWork = new MinorityWork(Turn, Store, Replicator.Acks);
         PlannerRole = new PlannerRole(
             Turn, Store, Replicator.Readiness, Replicator.InitialSync, Replicator.Refusals, Replicator.Takeover, Demoted, MinorityWork);

@@ -2,6 +2,8 @@ using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.State;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
 using Xunit;
@@ -224,9 +226,9 @@ public sealed class MinorityKeyTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void A_majority_of_the_members_waits_a_minute_for_the_owners_unless_it_must_never_decide_alone(bool isInfinite)
+    public void A_majority_of_the_members_waits_for_the_owners_unless_it_may_decide_alone(bool decidesAlone)
     {
-        Start(5, decideAloneAfter: isInfinite ? TimeSpan.MaxValue : null);
+        Start(5, decideAloneAfter: decidesAlone ? TimeSpan.FromMinutes(1) : null);
         var owners = Owners;
         _cluster.Kill(owners[0]);
         _cluster.Kill(owners[1]);
@@ -237,8 +239,48 @@ public sealed class MinorityKeyTests
         Assert.Empty(_started);
         _cluster.RunFor(15_000);
 
-        Assert.Equal(isInfinite ? 0 : 1, _started.Count);
+        Assert.Equal(decidesAlone ? 1 : 0, _started.Count);
         Assert.Equal(_started.Count, _cluster.Notices.OfType<KeyUnconfirmed>().Count());
+    }
+
+    [Theory]
+    [InlineData("a", "b")]
+    [InlineData("b", "a")]
+    public void A_key_that_a_node_has_confirmed_just_before_its_crash_runs_no_second_job(string confirmed, string rival)
+    {
+        Start(3);
+        var owners = Owners;
+        var (first, second, third) = (owners[0], owners[1], owners[2]);
+
+        // The third owner hears of the first proposal too late, and nobody hears of the choice.
+        _cluster.IsLost = (from, to, message) => (int)to.Value == third || ((int)from.Value == first && CarriesChoice(message));
+        Assert.False(Submit(first, Job(confirmed)).IsKeyUnconfirmed);
+        _cluster.Kill(first);
+        _cluster.Give(second, third, new Forward(1, Job(rival)));
+        _cluster.IsLost = static (_, _, _) => false;
+        _cluster.RunFor(180_000);
+
+        Assert.DoesNotContain(rival, _started);
+        _cluster.Restart(first);
+        _cluster.RunFor(30_000);
+        Assert.Equal([confirmed], _started.Distinct());
+
+        static bool CarriesChoice(PeerMessage message) => PeerBatch.PartsOf(message).OfType<PushCells>()
+            .Any(static push => push.Frames.Any(static frame => frame.Cells.Any(static cell => cell.Key.Kind == CellKind.KeyHeld)));
+    }
+
+    [Fact]
+    public void A_race_for_a_key_does_not_wait_for_a_member_that_was_down_before()
+    {
+        Start(3);
+        _cluster.Kill(3);
+        _cluster.RunFor(10_000);
+
+        _cluster.Begin(1, Job("a"));
+        _cluster.Begin(2, Job("b"));
+        _cluster.RunFor(10_000);
+
+        Assert.Single(_started);
     }
 
     [Fact]

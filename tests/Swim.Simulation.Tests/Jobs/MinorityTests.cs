@@ -89,6 +89,41 @@ public sealed class MinorityTests(ITestOutputHelper output)
         Assert.DoesNotContain(Enumerable.Range(0, 3), IsInMinority);
     }
 
+    [Fact]
+    public void The_wait_for_the_last_node_outlasts_another_restart()
+    {
+        Start(3);
+        StopInTurn(2, 1, 0);
+        Restart(2);
+        Restart(1);
+
+        _cluster.Nodes[1].Crash(losesPower: true);
+        Restart(1);
+        Assert.True(IsInMinority(1) && IsInMinority(2));
+        Restart(0);
+
+        Assert.DoesNotContain(Enumerable.Range(0, 3), IsInMinority);
+    }
+
+    [Fact]
+    public void A_limit_is_available_at_once_after_a_restart_beside_a_stopped_partner()
+    {
+        const string Job = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1},"concurrency":"db"}]}""";
+        var job = SealingCluster.Submission($"{1:x32}", Job);
+        Start(2);
+        StopInTurn(1, 0);
+        _cluster.Nodes[0].Start();
+
+        for (var tries = 0; tries < 10 && !HasSucceeded(job.Id); tries++)
+        {
+            _cluster.RunFor(0.8 * Second);
+            _cluster.Nodes[0].Ask(job, static _ => { });
+        }
+
+        // The lease of ten seconds hasn't expired yet.
+        Assert.True(HasSucceeded(job.Id));
+    }
+
     // Node 0 never saw node 1 return, so it learns only from node 2 that it must wait for it.
     [Fact]
     public void A_node_also_waits_for_those_that_outlasted_its_survivors()

@@ -1,6 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
 namespace Swim.Core.Replication;
 
@@ -19,7 +20,8 @@ namespace Swim.Core.Replication;
 /// <item>After <see cref="ReplicaSettings.DecideAloneAfter"/>, the node acts as if it had a majority.</item>
 /// </list>
 /// </remarks>
-internal sealed class MinorityMonitor(TurnContext turn, Repairer repairer, RepairedPeerTracker repairedPeers, Action onReleased)
+internal sealed class MinorityMonitor(
+    TurnContext turn, CellStore store, Repairer repairer, RepairedPeerTracker repairedPeers, Action onReleased)
 {
     private const int MembersMin = 3;
 
@@ -27,7 +29,7 @@ internal sealed class MinorityMonitor(TurnContext turn, Repairer repairer, Repai
     private static readonly TimeSpan StragglerWait = TimeSpan.FromSeconds(3);
 
     private readonly PeerSilence _silence = new(turn);
-    private readonly SurvivorWait _survivors = new(turn);
+    private readonly SurvivorWait _survivors = new(turn, store);
     private readonly HashSet<NodeId> _repaired = [];
     private List<NodeId> _members = [];
 
@@ -73,7 +75,7 @@ internal sealed class MinorityMonitor(TurnContext turn, Repairer repairer, Repai
     public void OnTick()
     {
         var isRound = _silence.TryRunRound();
-        if (isRound) _survivors.AskForReports();
+        if (isRound) _survivors.OnRound();
         if (isRound || _returnedTicks is not null) Evaluate();
         if (_returnedTicks is null) return;
         foreach (var peer in FindUnrepaired()) repairer.Open(peer);

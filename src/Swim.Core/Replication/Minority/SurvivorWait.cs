@@ -1,4 +1,5 @@
 using Swim.Core.Primitives;
+using Swim.Core.State;
 
 namespace Swim.Core.Replication;
 
@@ -6,7 +7,7 @@ namespace Swim.Core.Replication;
 /// Maintains <see cref="TurnContext.AwaitedSurvivors"/>. After a graceful shutdown, a node waits for the members that were up then, and for
 /// those that they in turn wait for, because any of them may have acted alone. See docs/internals/minority.md.
 /// </summary>
-internal sealed class SurvivorWait(TurnContext turn)
+internal sealed class SurvivorWait(TurnContext turn, CellStore store)
 {
     // A survivor is no longer awaited once it is in both sets. They are emptied when the wait ends.
     private readonly HashSet<NodeId> _repaired = [];
@@ -18,8 +19,13 @@ internal sealed class SurvivorWait(TurnContext turn)
     public void OnPlacement(List<NodeId> members)
     {
         var placement = turn.Placement;
-        if (!_hasStarted && placement.WasStopped(turn.Self, placement.Epoch - 1)) turn.AwaitedSurvivors = [.. placement.LivePeers];
-        _hasStarted = true;
+        if (!_hasStarted)
+        {
+            _hasStarted = true;
+            var outlasting = placement.WasStopped(turn.Self, placement.Epoch - 1) ? placement.LivePeers : [];
+            turn.AwaitedSurvivors = [.. store.VoterRoll.Survivors.Union(outlasting)];
+        }
+
         if (IsWaiting) Await(turn.AwaitedSurvivors.Intersect(members));
     }
 
@@ -41,8 +47,15 @@ internal sealed class SurvivorWait(TurnContext turn)
         return true;
     }
 
-    public void AskForReports()
+    /// <summary>
+    /// Asks the survivors for their reports, and stores the wait so that it outlasts a restart. It is called once a second, so the short
+    /// wait of a rolling restart isn't stored.
+    /// </summary>
+    public void OnRound()
     {
+        if (!IsWaiting && store.VoterRoll.Survivors.Count == 0) return;
+        if (store.System.Level.IsActive(ClusterVersion.V7) && !turn.IsDiskFull)
+            store.SetVoterRoll(store.VoterRoll with { Survivors = turn.AwaitedSurvivors });
         foreach (var peer in turn.AwaitedSurvivors.Where(peer => !_reported.Contains(peer) && !turn.Placement.IsDown(peer)))
             turn.Send(peer, new ClockAsk(PeerSilence.PingTicks));
     }

@@ -148,7 +148,7 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
     /// </summary>
     public void SetVoterRoll(VoterRoll roll)
     {
-        if (roll.StoppedPartner != VoterRoll.StoppedPartner) _record.Require();
+        if (!roll.HasSameStopsAs(VoterRoll)) _record.Require();
         if (!roll.SameAs(VoterRoll)) _record.VoterRoll = VoterRoll = roll;
     }
 

@@ -53,6 +53,9 @@ internal sealed class HeldDecision(HeldDecisions owner, TaskRef subject, Decisio
 
     public bool HasPassed => Check.PassedTicks is not null;
 
+    /// <summary>True if the check has passed, but a tie between proposals for a key waits for the remaining members.</summary>
+    public bool AwaitsAllMembers { get; set; }
+
     /// <summary>When another attempt of the task was last reported as running. Only a failure uses it.</summary>
     public long LastHeartbeatTicks { get; set; } = long.MinValue;
 

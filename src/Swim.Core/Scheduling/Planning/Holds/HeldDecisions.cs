@@ -145,8 +145,9 @@ internal sealed class HeldDecisions(TurnContext turn, CellStore store, QuorumChe
         }
     }
 
-    private bool IsPending(HeldDecision decision) => decision is { HasPassed: false, Kind: not DecisionKind.Success }
-        && (decision.Kind == DecisionKind.Key || !MayDecideAlone(decision));
+    private bool IsPending(HeldDecision decision) => decision.AwaitsAllMembers
+        || (decision is { HasPassed: false, Kind: not DecisionKind.Success }
+            && (decision.Kind == DecisionKind.Key || !MayDecideAlone(decision)));
 
     private bool IsObsolete(HeldDecision decision)
     {

@@ -25,8 +25,8 @@ internal enum KeyProgress
 /// </summary>
 /// <remarks>
 /// A sole proposal wins after a quorum check. Of several, the lowest ID wins after every owner has answered, because any of them may
-/// already have chosen one. A node in a minority never chooses. Any other node eventually stops waiting for absent members, and its choice
-/// is then recorded and reported as unconfirmed.
+/// already have chosen one. A node in a minority never chooses. Any other node does without an absent member only if that member can't have
+/// made a choice that is unknown here, or after <c>DecideAloneAfter</c>. Its choice is then recorded and reported as unconfirmed.
 /// </remarks>
 internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter writes, HeldDecisions holds)
 {
@@ -73,7 +73,7 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
         var decision = holds.NeedsCheck(cells.Bucket, DecisionKind.Key) ? BeginCheck(lowest) : null;
         if (turn.IsInMinorityOrDemoted) return KeyProgress.Postponed;
         if (decision is null) return Give(lowest, isConfirmed: false);
-        if (decision.Check.PassedTicks is not { } passedTicks)
+        if (!decision.HasPassed)
         {
             if (MayDoWithoutQuorum(decision)) return Give(lowest, isConfirmed: false);
             return MayPass(decision) ? KeyProgress.Checking : KeyProgress.Postponed;
@@ -82,8 +82,10 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
         // A former owner may have chosen on an earlier ring, so a tie concerns every member.
         var unsettled = lowest.Rivals.Any() ? UnsettledMembers(decision).ToList() : [];
         foreach (var member in unsettled) Settle(decision, member);
-        if (unsettled.TrueForAll(Absences.IsLongAbsent) || turn.Now.Since(passedTicks) >= turn.Settings.AnswerTimeout)
+        if (unsettled.TrueForAll(member => CannotHaveChosen(member, lowest))
+            || turn.Now.Since(decision.SinceTicks) >= turn.Settings.DecideAloneAfter)
             return Give(lowest, isConfirmed: unsettled.Count == 0);
+        decision.AwaitsAllMembers = true;
         return unsettled.Exists(turn.Placement.CanWrite) ? KeyProgress.Checking : KeyProgress.Postponed;
     }
 
@@ -148,6 +150,10 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
     private IEnumerable<NodeId> UnsettledMembers(HeldDecision decision) => turn.Placement.OtherHolders.Where(member =>
         IsHomeOwner(decision, member) ? !decision.Check.IsConfirmedBy(member) : !holds.Checker.HasSettledEarlierRings(member));
 
+    // It does no harm if the member has chosen the lowest proposal too.
+    private bool CannotHaveChosen(NodeId member, WorkflowCells lowest) =>
+        Absences.HasStopped(member) || lowest.Rivals.All(rival => Absences.HasMissed(member, rival));
+
     private void Settle(HeldDecision decision, NodeId member)
     {
         if (!IsHomeOwner(decision, member)) holds.Checker.SettleEarlierRings(member);
@@ -162,17 +168,15 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
     }
 
     // The caller has a majority of the members. Most of one bucket's owners can still be absent, or unable to catch up without an absent
-    // member. By default, their keys don't wait for an operator. Owners that are up but silent may be confirming a rival.
+    // member. Unless those have shut down gracefully, they may be the only ones to know that the key is taken.
     private bool MayDoWithoutQuorum(HeldDecision decision)
     {
-        var placement = turn.Placement;
+        if (decision.HasPassed) return false;
         if (turn.Settings.DecideAloneAfter is not null && holds.TryRelease(decision)) return true;
+        var placement = turn.Placement;
         var owners = placement.Map.HomeOwners(decision.Check.Bucket).ToArray();
-        return 2 * owners.Count(IsGivenUp) >= owners.Length
-            || (holds.Checker.IsBlocked(decision.Check) && placement.OtherHolders.Where(placement.IsDown).All(IsGivenUp));
-
-        bool IsGivenUp(NodeId member) => Absences.IsLongAbsent(member)
-            && (turn.Settings.DecideAloneAfter is null || placement.WasStopped(member, placement.EpochOf(member)));
+        return 2 * owners.Count(Absences.HasStopped) >= owners.Length
+            || (holds.Checker.IsBlocked(decision.Check) && placement.OtherHolders.Where(placement.IsDown).All(Absences.HasStopped));
     }
 
     private KeyProgress Give(WorkflowCells holder, bool isConfirmed)

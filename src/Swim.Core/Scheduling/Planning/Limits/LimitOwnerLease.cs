@@ -23,6 +23,9 @@ internal sealed class LimitOwnerLease(TurnContext turn)
     // The time of the last update. A long gap since then means that this node has stalled.
     private long _lastTicks;
     private bool _wasInMinority;
+
+    // True if every other member has been shut down gracefully ever since this node started.
+    private bool _hasBeenAlone = true;
     private long _crashUntilTicks = long.MinValue;
     private long _startupUntilTicks = long.MinValue;
 
@@ -66,7 +69,7 @@ internal sealed class LimitOwnerLease(TurnContext turn)
         if (turn.IsInMinority) return long.MaxValue;
 
         // A node that is alone has no previous owner to wait for.
-        if (!turn.Placement.OtherHolders.Any()) return long.MinValue;
+        if (_hasBeenAlone || !turn.Placement.OtherHolders.Any()) return long.MinValue;
         return _previousPlacements.Where(entry => entry.Placement is null || key.OwnerIn(entry.Placement) != turn.Self)
             .Select(static entry => entry.UntilTicks).Append(long.MinValue).Max();
     }
@@ -101,6 +104,7 @@ internal sealed class LimitOwnerLease(TurnContext turn)
     {
         var leaseEndTicks = turn.Now.After(turn.Settings.Lease);
         View++;
+        _hasBeenAlone &= turn.Placement.OtherHolders.All(peer => turn.Placement.WasStopped(peer, turn.Placement.EpochOf(peer)));
         _previousPlacements.Add((wasStalled ? null : previous, View, leaseEndTicks));
         if (wasStalled) RecoveryUntilTicks = leaseEndTicks;
         if (previous is null && turn.Placement.OtherHolders.Any()) _startupUntilTicks = leaseEndTicks;

@@ -20,6 +20,7 @@ internal sealed record VoterRoll(bool HasCaughtUp, IReadOnlyList<(NodeId Id, int
     public static readonly VoterRoll Empty = new(false, [], []);
 
     private const int FieldsMin = 3;
+    private const int FieldsOfLevel7 = 5;
     private const int PartnerFields = 2;
 
     /// <summary>
@@ -28,13 +29,24 @@ internal sealed record VoterRoll(bool HasCaughtUp, IReadOnlyList<(NodeId Id, int
     /// </summary>
     public (NodeId Id, ulong Epoch)? StoppedPartner { get; init; }
 
+    /// <summary>
+    /// The members that may have acted alone since this node's graceful shutdown, and that it still waits for. <c>SurvivorWait</c> has the
+    /// rules. They are stored from level 7 on.
+    /// </summary>
+    public IReadOnlyList<NodeId> Survivors { get; init; } = [];
+
     public static VoterRoll Read(ref MessagePackReader reader) => reader.CreatePeekReader().ReadArrayHeader() > FieldsMin
-        ? reader.ReadFields(FieldsMin + 1, static (ref from) => ReadMembers(ref from) with { StoppedPartner = ReadPartner(ref from) })
+        ? reader.ReadFields(FieldsOfLevel7, static (ref from) => ReadMembers(ref from) with
+        {
+            StoppedPartner = from.TryReadNil() ? null : ReadPartner(ref from),
+            Survivors = from.ReadList(Packed.ReadNode),
+        })
         : reader.ReadFields(FieldsMin, ReadMembers);
 
     public void Write(ref MessagePackWriter writer)
     {
-        writer.WriteArrayHeader(StoppedPartner is null ? FieldsMin : FieldsMin + 1);
+        var needsLevel7 = StoppedPartner is not null || Survivors.Count > 0;
+        writer.WriteArrayHeader(needsLevel7 ? FieldsOfLevel7 : FieldsMin);
         writer.Write(HasCaughtUp);
         writer.WritePairs(Members, static (ref to, member) =>
         {
@@ -42,17 +54,27 @@ internal sealed record VoterRoll(bool HasCaughtUp, IReadOnlyList<(NodeId Id, int
             to.Write(member.Owners);
         });
         writer.WriteList(FormerMembers, static (ref to, member) => to.Write(member.Value));
-        if (StoppedPartner is not { } partner) return;
-        writer.WriteArrayHeader(PartnerFields);
-        writer.Write(partner.Id.Value);
-        writer.Write(partner.Epoch);
+        if (!needsLevel7) return;
+        if (StoppedPartner is { } partner) WritePartner(ref writer, partner);
+        else writer.WriteNil();
+        writer.WriteList(Survivors, static (ref to, member) => to.Write(member.Value));
     }
 
-    public bool SameAs(VoterRoll other) => HasCaughtUp == other.HasCaughtUp && StoppedPartner == other.StoppedPartner
+    /// <summary>Returns true if both say the same about who may act alone. A change of that must be written at once.</summary>
+    public bool HasSameStopsAs(VoterRoll other) => StoppedPartner == other.StoppedPartner && Survivors.SequenceEqual(other.Survivors);
+
+    public bool SameAs(VoterRoll other) => HasCaughtUp == other.HasCaughtUp && HasSameStopsAs(other)
         && Members.SequenceEqual(other.Members) && FormerMembers.SequenceEqual(other.FormerMembers);
 
     private static VoterRoll ReadMembers(ref MessagePackReader reader) => new(
         reader.ReadBoolean(), reader.ReadPairs(static (ref pair) => (pair.ReadNode(), pair.ReadIndex())), reader.ReadList(Packed.ReadNode));
+
+    private static void WritePartner(ref MessagePackWriter writer, (NodeId Id, ulong Epoch) partner)
+    {
+        writer.WriteArrayHeader(PartnerFields);
+        writer.Write(partner.Id.Value);
+        writer.Write(partner.Epoch);
+    }
 
     private static (NodeId, ulong) ReadPartner(ref MessagePackReader reader) =>
         reader.ReadFields(PartnerFields, static (ref from) => (from.ReadNode(), from.ReadUInt64()));
