@@ -77,9 +77,18 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
             var owner = work.Cluster.World.IndexOf(home);
             var (log, former) = (_logs.GetValueOrDefault((owner, bucket)), _former.GetValueOrDefault((owner, bucket)));
             var missing = cells.Values.Where(cell => !Holds(log, cell) && !Holds(former, cell) && !IsForgotten(cell));
-            if (missing.FirstOrDefault(cell => !work.Cluster.Evidence.ExcusesRestamped(cell)) is { Key: var key })
+            if (missing.FirstOrDefault(cell => !work.Cluster.Evidence.ExcusesRestamped(cell) && !WasLost(node, cell)) is { Key: var key })
                 _violation ??= $"n{node} dropped bucket {bucket}, and n{owner}, who owns it, lacks a {key.Kind} cell of {key.Workflow}";
         }
+    }
+
+    // A node gives up an unreadable archive entry without a log record, and can hand off only the rest of the bucket.
+    private bool WasLost(int node, Cell cell)
+    {
+        var machine = work.Cluster.Nodes[node];
+        return machine.ArchiveCopies.Files.Where(file => machine.DamagedHistory.Contains(HistoryFile.NameOf(file.Key)))
+                .SelectMany(static file => file.Value).Any(pack => pack.Any(archived => archived.Key.Workflow == cell.Key.Workflow))
+            && work.Cluster.Excuses.Use(Excuse.DiskDamaged, (node, cell.Key.Workflow));
     }
 
     private bool Holds(Dictionary<CellKey, Cell>? log, Cell cell) =>

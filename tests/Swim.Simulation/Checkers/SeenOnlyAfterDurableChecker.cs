@@ -1,4 +1,3 @@
-using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Replication;
 using Swim.Core.State;
@@ -8,10 +7,11 @@ namespace Swim.Simulation.Checkers;
 /// <summary>No node sends or acknowledges a write before the record that holds it is on its disk.</summary>
 internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatcher
 {
-    private readonly SortedDictionary<int, Queue<List<DeltaFrame>>> _undurable = [];
+    private readonly SortedDictionary<int, Queue<LoggedRecord>> _undurable = [];
     private readonly Dictionary<(int Node, int Bucket), DotContext> _learned = [];
     private readonly HashSet<(int Node, int Bucket, Dot Dot)> _passedOver = [];
     private readonly Dictionary<int, HashSet<(int Bucket, Dot Dot)>> _appended = [];
+    private readonly Dictionary<int, List<int>> _droppedInLastSync = [];
     private Simulator? _cluster;
     private string? _violation;
 
@@ -30,21 +30,19 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
     /// <inheritdoc/>
     public void OnRecovered(int node, long position)
     {
-        _undurable[node] = new Queue<List<DeltaFrame>>();
+        _undurable[node] = new Queue<LoggedRecord>();
         _appended[node] = [];
+        _droppedInLastSync[node] = [];
     }
 
     /// <inheritdoc/>
     public void OnAppended(int node, ReadOnlyMemory<byte> record)
     {
-        var reader = new MessagePackReader(record);
-        reader.ReadArrayHeader();
-        reader.ReadUInt64();
-        var frames = new List<DeltaFrame>();
-        for (var left = reader.ReadArrayHeader(); left > 0; left--) frames.Add(DeltaFrameCodec.Read(ref reader));
+        var (frames, droppedBuckets) = LoggedRecord.Read(record);
         // A new owner may learn of a write from one that has dropped its tombstone, and then get the tombstone from another.
-        _undurable[node].Enqueue(frames.ConvertAll(frame =>
-            frame with { Cells = [.. frame.Cells.Where(cell => !IsKnown(frame.Bucket, cell) && !IsRepeated(frame.Bucket, cell))] }));
+        var newFrames = frames.ConvertAll(frame =>
+            frame with { Cells = [.. frame.Cells.Where(cell => !IsKnown(frame.Bucket, cell) && !IsRepeated(frame.Bucket, cell))] });
+        _undurable[node].Enqueue(new LoggedRecord(newFrames, droppedBuckets));
         foreach (var frame in frames.Where(static frame => frame.Context is not null)) _learned[(node, frame.Bucket)] = frame.Context!;
 
         // With a very wrong clock or an old disk, a push can lose against another use of its key, and repair stores it later.
@@ -70,7 +68,8 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
     /// <inheritdoc/>
     public void OnSynced(int node, long records)
     {
-        for (; records > 0; records--) _undurable[node].Dequeue();
+        _droppedInLastSync[node].Clear();
+        for (; records > 0; records--) _droppedInLastSync[node].AddRange(_undurable[node].Dequeue().DroppedBuckets);
     }
 
     /// <inheritdoc/>
@@ -87,9 +86,10 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
         ? $"n{from} acknowledged write {seq} of bucket {ack.Bucket} to n{to} before it was on its disk"
         : null;
 
-    private bool IsUndurable(int node, int bucket, Dot dot) =>
-        _undurable[node].Any(frames =>
-            frames.Any(frame => frame.Bucket == bucket && frame.Cells.Any(cell => cell.Dot == dot && !IsRestamped(cell))));
+    // Messages about a copy that was dropped can wait for the sync of that drop, while a later record stores the same writes again.
+    private bool IsUndurable(int node, int bucket, Dot dot) => !_droppedInLastSync[node].Contains(bucket)
+        && _undurable[node].TakeWhile(record => !record.DroppedBuckets.Contains(bucket)).Any(record =>
+            record.Frames.Any(frame => frame.Bucket == bucket && frame.Cells.Any(cell => cell.Dot == dot && !IsRestamped(cell))));
 
     // Each node gives the cell its own new timestamp, so one that it has stored long ago can arrive again.
     private bool IsRestamped(Cell cell) => _cluster?.Evidence.ExcusesRestamped(cell) == true;

@@ -30,7 +30,7 @@ internal sealed class LogReplay(Simulator cluster, SimNode node)
             var difference = BucketComparison.FindDifference(
                 held, replayed, node.ArchiveCopies, cell => IsExpiredAndArchived(replayed, cell) || HasExpiredUnread(held, cell));
             if (difference is null) continue;
-            if (!IsDamaged(number)) return $"in bucket {number}, {difference}";
+            if (!IsDamaged(number) && !HasGivenUpEntry(held)) return $"in bucket {number}, {difference}";
             cluster.Excuses.Use(Excuse.DiskDamaged, (node.Index, number));
         }
 
@@ -71,6 +71,13 @@ internal sealed class LogReplay(Simulator cluster, SimNode node)
         && node.ArchiveCopies.Files.Any(file => node.DamagedHistory.Contains(HistoryFile.NameOf(file.Key))
             && file.Value.Exists(pack => pack.Any(cell.SameAs)))
         && cluster.Excuses.Use(Excuse.DiskDamaged, (node.Index, held.Number));
+
+    // Neither archiving nor giving up an unreadable entry is logged, so a replay can still find the lost writes in the log. The damaged
+    // file stays in the catalog until a checkpoint has recorded the loss.
+    private bool HasGivenUpEntry(Bucket held) => held.Resources.History.All.Where(file => node.DamagedHistory.Contains(file.Name))
+        .Any(file => node.ArchiveCopies.Files.GetValueOrDefault(file.Number, []).Index().Any(pack =>
+            Buckets.BucketOf(pack.Item[0].Key.Workflow.Place) == held.Number
+            && held.Archive?.All.Any(live => live.File == file && live.Ordinal == pack.Index) != true));
 
     // A bucket is exempt only while its recovery depends on a file that a fault has damaged, so until a checkpoint replaces that file.
     private bool IsDamaged(int bucket) =>
