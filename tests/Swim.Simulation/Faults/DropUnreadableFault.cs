@@ -11,7 +11,7 @@ internal sealed record DropUnreadableFault(int Node) : Fault
     {
         var node = cluster.Nodes[Node];
         node.Crash(losesPower: false);
-        UnreadableEntryRemover.Run(node.Disk, node.Id, MemoryBytes);
+        UnreadableEntryRemover.Run(node.Disk, node.Id, MemoryBytes, node.Level);
         cluster.StartNode(Node, TimeSpan.FromSeconds(1));
     }
 }

@@ -22,7 +22,7 @@ internal sealed record RestampFault : Fault
     {
         try
         {
-            var restamped = new Restamper(node.Disk, node.Id, MemoryBytes).Run(cluster.TrueMs);
+            var restamped = new Restamper(node.Disk, node.Id, MemoryBytes, node.Level).Run(cluster.TrueMs);
             if (restamped.AheadMs > 0) cluster.World.Observers.OnRestamped(node.Index);
             node.CopyArchivesFromDisk();
         }

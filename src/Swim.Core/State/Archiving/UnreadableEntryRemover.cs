@@ -16,15 +16,15 @@ internal static class UnreadableEntryRemover
     /// <param name="disk">The node's data directory.</param>
     /// <param name="owner">The node's ID.</param>
     /// <param name="memoryBytes">The memory that the node may use.</param>
+    /// <param name="level">The highest language level whose data can be read. Only the simulator changes it.</param>
     /// <exception cref="CorruptLogException">The log or the checkpoint is damaged. Nothing was changed.</exception>
     /// <exception cref="DiskException">The disk is full or has failed.</exception>
-    public static long Run(IDisk disk, NodeId owner, long memoryBytes)
+    public static long Run(IDisk disk, NodeId owner, long memoryBytes, int level = ClusterVersion.Latest)
     {
-        var store = new CellStore(
-            new HybridLogicalClock(), new StoreResources(ClusterVersion.Latest, memoryBytes, new IndexLimits(IndexBytes)));
+        var store = new CellStore(new HybridLogicalClock(), new StoreResources(level, memoryBytes, new IndexLimits(IndexBytes)));
         using var swap = store.Resources.IndexPages.Swap = new IndexSwap(disk);
         store.ReadHistoryFrom(disk);
-        using var log = CellLog.Open(disk, new CellLogOptions { Owner = owner }, store.Receiver, out var report);
+        using var log = CellLog.Open(disk, new CellLogOptions { Owner = owner, Level = level }, store.Receiver, out var report);
         if (report.DamagedBuckets > 0) throw new CorruptLogException("checkpoint", 0, "some buckets are damaged");
         var files = new HistoryDisk(disk, store.Resources.Shares.OfPackCache);
         var (workflows, damagedFiles) = (0L, new HashSet<HistoryFile>());

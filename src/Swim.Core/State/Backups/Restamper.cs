@@ -19,9 +19,10 @@ internal sealed record Restamped(long Cells, long AheadMs);
 /// <param name="disk">The node's data directory.</param>
 /// <param name="owner">The node's ID.</param>
 /// <param name="memoryBytes">The memory that the node may use.</param>
-internal sealed class Restamper(IDisk disk, NodeId owner, long memoryBytes)
+/// <param name="level">The highest language level whose data can be read. Only the simulator changes it.</param>
+internal sealed class Restamper(IDisk disk, NodeId owner, long memoryBytes, int level = ClusterVersion.Latest)
 {
-    private readonly CellStore _store = Restore.CreateStore(memoryBytes);
+    private readonly CellStore _store = Restore.CreateStore(memoryBytes, level);
     private readonly HistoryDisk _files = new(disk, 0);
 
     // The archive entries (archived workflow trees) that contain a future timestamp.
@@ -41,7 +42,7 @@ internal sealed class Restamper(IDisk disk, NodeId owner, long memoryBytes)
     {
         using var swap = _store.Resources.IndexPages.Swap = new IndexSwap(disk);
         _store.ReadHistoryFrom(disk);
-        using var log = CellLog.Open(disk, new CellLogOptions { Owner = owner }, _store.Receiver, out var report);
+        using var log = CellLog.Open(disk, new CellLogOptions { Owner = owner, Level = level }, _store.Receiver, out var report);
         if (report.DamagedBuckets > 0) throw new CorruptLogException("checkpoint", 0, "some buckets are damaged");
         var aheadMs = _store.Clock.Last.PhysicalMs - nowMs;
         if (aheadMs <= HybridLogicalClock.AcceptAheadMs) return new Restamped(0, 0);

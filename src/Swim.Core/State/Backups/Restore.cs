@@ -89,8 +89,8 @@ internal sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         return restored;
     }
 
-    internal static CellStore CreateStore(long memory) =>
-        new(new HybridLogicalClock(), new StoreResources(ClusterVersion.Latest, memory, new IndexLimits(Math.Min(16 << 20, memory / 16))));
+    internal static CellStore CreateStore(long memory, int level = ClusterVersion.Latest) =>
+        new(new HybridLogicalClock(), new StoreResources(level, memory, new IndexLimits(Math.Min(16 << 20, memory / 16))));
 
     /// <summary>Keeps only as much derived state as a running node does, so that the workflow uses the same memory.</summary>
     internal static void TrimDerivedState(WorkflowCells cells)
