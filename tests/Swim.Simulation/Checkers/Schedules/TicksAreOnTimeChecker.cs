@@ -45,13 +45,26 @@ internal sealed class TicksAreOnTimeChecker(ScheduleLedger ledger) : ScheduleChe
         return totalMs;
     }
 
+    // If a triggered run begins while a tick waits for a cancellation, the tick has to cancel that run too, and gets the same time again.
+    private static bool WasHeldUpByTrigger(ScheduleHistory schedule, long tick, long latest)
+    {
+        foreach (var triggered in schedule.Runs.Where(static run => run.CountingTrigger is not null))
+        {
+            if (triggered.BegunMs <= latest) latest = Math.Max(latest, triggered.BegunMs + ScheduleLedger.PromptMs);
+        }
+
+        return schedule.Runs.Exists(run => run.Tick == tick && run.BegunMs <= latest);
+    }
+
     private bool MayWait(ScheduleHistory schedule, ScheduleEdit version, long tick, long latest)
     {
         var allows = version.Timing.Overlap == OverlapPolicy.Allow;
         if ((allows ? Troubles.Stalls : Troubles.All).Touches(tick - Troubles.SkewMs, latest)) return Waits(Excuse.TickWaitsForNodes);
         if (allows) return false;
         var keepsUp = IsOnTime(schedule, version, tick - version.PeriodMs) && schedule.Backfills(tick - IdleMs, latest) is [];
-        if (keepsUp && version.Timing.Overlap == OverlapPolicy.CancelRunning) return false;
+        if (keepsUp && version.Timing.Overlap == OverlapPolicy.CancelRunning)
+            return WasHeldUpByTrigger(schedule, tick, latest) && Waits(Excuse.TickWaitsForRun);
+
         // A clock that was ahead slews back for minutes, and meets its ticks that much earlier.
         var leadMs = Math.Min(Troubles.SkewMs, (long)Ledger.Cluster.Skew.TotalMilliseconds);
         var idleFrom = tick - leadMs - (keepsUp ? ScheduleLedger.PromptMs : IdleMs);
