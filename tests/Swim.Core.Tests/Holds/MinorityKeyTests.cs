@@ -131,6 +131,25 @@ public sealed class MinorityKeyTests
         Assert.Equal(["later"], _started);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_job_that_a_node_has_accepted_just_before_it_lost_its_majority_waits_too(bool isCancelled)
+    {
+        Start(3);
+        var planner = Owners[0];
+        _cluster.IsLost = (from, to, _) => from != to && ((int)from.Value == planner || (int)to.Value == planner);
+        Assert.False(Submit(planner, Delayed("a", KeyPolicy.Replace)).IsKeyUnconfirmed);
+        _cluster.Cut(planner);
+        _cluster.IsLost = static (_, _, _) => false;
+        _cluster.RunFor(2_000);
+        if (isCancelled) Assert.IsType<Operated>(_cluster.Ask(Owners[1], new CancelKeyCommand("default", Key, NewCall())));
+
+        _cluster.RunFor(30_000);
+        Assert.Empty(_started);
+        Heal();
+
+        Assert.Equal(isCancelled ? 0 : 1, _started.Count);
+    }
+
     [Fact]
     public void The_time_for_which_a_job_is_held_counts_toward_its_delay()
     {

@@ -35,8 +35,14 @@ internal sealed class MinorityWork(TurnContext turn, CellStore store, Replicatio
         if (ScheduleVersions.IsSchedule(root.Id) || (root.Submission is { Key: var key } && Timetables.IsRunKey(key))) return true;
         var others = turn.Placement.Map.HomeOwners(root.Bucket).ToArray()
             .Where(owner => owner != turn.Self && !side.JoinedMsByPeer.ContainsKey(owner)).ToList();
-        return others.Count > 0 && !IsNew(root, side, others);
+        return others.Count > 0 && (SharesKey(root) || !IsNew(root, side, others));
     }
+
+    // The other side can cancel, replace or repeat a job through its reusable key, without having the job. `KeyArbiter` holds only the jobs
+    // that arrive after this node has noticed, and only from level 7.
+    private bool SharesKey(WorkflowCells root) =>
+        root is { HasReusableKey: true, AwaitsKey: false, Phase: WorkflowPhase.Active, Submission.Key: var key }
+        && !KeyArbiter.HasGeneratedPrefix(key) && store.System.Level.IsActive(ClusterVersion.V7);
 
     private bool IsNew(WorkflowCells root, MinoritySide side, List<NodeId> otherOwners)
     {

@@ -46,6 +46,10 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
     /// <summary>Applies the rule of a reusable key to a held job that is about to get that key. Returns false if it can't yet.</summary>
     public Predicate<WorkflowCells>? TryResolveHeldCall { get; set; }
 
+    /// <summary>Returns true if the key is one that Swim generates for Hangfire or for a schedule.</summary>
+    public static bool HasGeneratedPrefix(string key) =>
+        Array.Exists(GeneratedPrefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal));
+
     /// <summary>Returns true if a call with a reusable key is only stored, and its rule is applied when a majority returns.</summary>
     /// <remarks>Below level 7, a planner might let the held job supersede another.</remarks>
     public bool MustHoldCall(SubmitCommand submit) => NeedsMajority(submit) && store.System.Level.IsActive(ClusterVersion.V7);
@@ -124,9 +128,6 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
             && !UnsettledMembers(decision).Any());
 
     private bool NeedsMajority(SubmitCommand submit) => turn.IsInMinorityOrDemoted && !HasGeneratedPrefix(submit.Key);
-
-    private static bool HasGeneratedPrefix(string key) =>
-        Array.Exists(GeneratedPrefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal));
 
     private bool MustConfirm(SubmitCommand submit) => (holds.NeedsCheck(submit.Bucket, DecisionKind.Key) || turn.IsInMinorityOrDemoted)
         && (submit.Options?.IsKeyGuarded == true || !(GeneratedKeyFormat.Matches(submit.Key) || HasGeneratedPrefix(submit.Key)));
