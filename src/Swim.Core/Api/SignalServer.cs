@@ -35,7 +35,8 @@ internal sealed class SignalServer(
     private Reply? Serve(CommandOrigin caller, SignalCommand signal, bool isTermConfirmed)
     {
         if (finder.Find(signal) is not { } cells) return finder.RejectUnknown(signal);
-        if (RecentEventIds.FindReceiver(cells, signal.Name, signal.EventId) is { } earlier) return ServeRepeated(cells, earlier, signal);
+        if (RecentEventIds.FindReceiver(cells, signal.Name, signal.EventId) is { } earlier)
+            return ServeRepeated(caller, cells, earlier, signal);
         var run = QuorumChanges.OpenRunOf(cells);
         if ((OwnerRejections.CheckCanChange(turn, cells) ?? Validate(cells.Mailbox!, signal) ?? quorum.Validate(run)) is { } rejection)
             return rejection;
@@ -76,9 +77,9 @@ internal sealed class SignalServer(
         SignalStore.MethodEnded with { Message = $"{SignalStore.MethodEnded.Message} Run {run.Id} is {EnumName.Of(run.Run!.Outcome)}." };
 
     // An earlier run of the chain has received this signal, and only that run has the reply. It is in the same bucket.
-    private static Reply ServeRepeated(WorkflowCells run, WorkflowId receiver, SignalCommand signal)
+    private Reply? ServeRepeated(CommandOrigin caller, WorkflowCells run, WorkflowId receiver, SignalCommand signal)
     {
-        if (!signal.IsRequest) return new Submitted(run.Id, AckLevel.K, Existing: true);
+        if (!signal.IsRequest) return waits.Add(waits.CreateWait(caller, run.Root!) with { Existing = true });
         var bucket = run.OwningBucket!;
         var exists = bucket.Tombstones.Find(receiver) is null && (bucket.Find(receiver) is not null || bucket.MustLoad(receiver.Place));
         return exists

@@ -39,6 +39,24 @@ public sealed class SignalTests
     }
 
     [Fact]
+    public void A_signal_that_is_repeated_to_a_successor_is_acknowledged_at_the_level_that_was_reached()
+    {
+        var run = new HandRun(nodes: 2);
+        var cluster = run.Cluster;
+        run.Decide(Wait(1, "a"));
+        cluster.Stop(2);
+        cluster.RunFor(5_000);
+        var signal = new SignalCommand("default", run.Id, "a", "first", "1"u8.ToArray()) { HasCustomId = true };
+        Assert.Equal(AckLevel.Local, Assert.IsType<Submitted>(cluster.Ask(1, signal)).Acked);
+        run.Decide(Continue(), Return());
+        var successor = run.Take("method").Assignment.Dispatch.Attempt.Workflow;
+
+        var repeated = Assert.IsType<Submitted>(cluster.Ask(1, signal with { Id = successor }));
+
+        Assert.Equal((successor, AckLevel.Local, true), (repeated.Id, repeated.Acked, repeated.Existing));
+    }
+
+    [Fact]
     public void A_planner_that_was_cut_off_cannot_put_a_signal_ahead_of_an_acknowledged_one()
     {
         var run = new HandRun(nodes: 3);
