@@ -80,9 +80,11 @@ internal sealed class BackupCompletenessChecker(TurnContext turn, CellStore stor
             .ToArray();
 
         // This node must be a home owner with a complete replica. At most one other member can be missing, and not one that may have the
-        // only copy of a write.
-        var isSufficient = homeOwners.Contains(turn.Self) && missing.Length <= 1 && !missing.Contains(turn.Self)
-            && missing.Intersect(homeOwners).All(owner => CanDoWithout(check, owner));
+        // only copy of a write. A member that is leaving owns no bucket, but may not have handed its writes over yet.
+        var missingMax = turn.Settings.Replicas > 1 ? 1 : 0;
+        var isSufficient = homeOwners.Contains(turn.Self) && missing.Length <= missingMax && !missing.Contains(turn.Self)
+            && missing.Where(member => homeOwners.Contains(member) || turn.Placement.Find(member)?.Meta.IsLeaving == true)
+                .All(member => CanDoWithout(check, member));
         if (hasTimedOut || (isSufficient && coversAllPeers))
         {
             _checkByRequest.Remove(check.Request);
