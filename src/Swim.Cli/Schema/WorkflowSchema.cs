@@ -19,7 +19,7 @@ internal static class WorkflowSchema
 
     public static JsonObject Tasks => ListOf("task");
 
-    private static JsonObject Labels => OfType("object").With("maxProperties", RunLabels.CountMax)
+    private static JsonObject Labels => OfType("object").With("maxProperties", LabelRules.CountMax)
         .With("propertyNames", Text(@"^[A-Za-z0-9_./\u00aa-\uffff-]+$"))
         .With("additionalProperties", Text(OneLine).Or(OfType("number", "boolean")));
 

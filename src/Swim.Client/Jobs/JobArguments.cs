@@ -65,11 +65,16 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
     /// <exception cref="ArgumentException">A value can't be passed as JSON, or the values are too large in total.</exception>
     public static JobArguments Of(HandlerBinding call, IReadOnlyList<object?> values, ValueJson json, string? reserved)
     {
-        var arguments = call.Inputs.All is [var parameter] && TakesRecord(call, parameter, json)
-            ? OfRecord(call, values[0], json, reserved)
-            : ByName(call, values, json);
+        var arguments = OfAnySize(call, values, json, reserved);
         return arguments.IsWithinLimit ? arguments : throw new ArgumentException(DescribeTooLarge(call.Task.Name), nameof(call));
     }
+
+    /// <summary>Serializes the values of a handler call, and leaves it to the caller to check <see cref="IsWithinLimit"/>.</summary>
+    /// <exception cref="ArgumentException">A value can't be passed as JSON.</exception>
+    public static JobArguments OfAnySize(HandlerBinding call, IReadOnlyList<object?> values, ValueJson json, string? reserved) =>
+        call.Inputs.All is [var parameter] && TakesRecord(call, parameter, json)
+            ? OfRecord(call, values[0], json, reserved)
+            : ByName(call, values, json);
 
     /// <summary>
     /// Uses the members of a serialized value as the arguments. The value is passed whole if its members can't be referred to.

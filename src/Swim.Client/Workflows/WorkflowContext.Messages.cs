@@ -56,8 +56,8 @@ public sealed partial class WorkflowContext
     /// <param name="line">The caller's line number, for diagnostics. The compiler supplies this value.</param>
     /// <returns>A task whose result is the ID of the new job, or of the existing job if this one was skipped as a duplicate.</returns>
     /// <exception cref="StepFailedException">
-    /// Another kind of work has the job key, the job's parent doesn't exist, the arguments are too large, or a key, ID or due time is
-    /// invalid.
+    /// Another kind of work has the job key, the job's parent doesn't exist, the arguments are too large, or a key, ID, due time, label
+    /// or header is invalid.
     /// </exception>
     /// <exception cref="OperationCanceledException">The step or the run was cancelled.</exception>
     /// <remarks>

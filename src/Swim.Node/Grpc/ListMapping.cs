@@ -81,9 +81,9 @@ internal static class ListMapping
     private static RunSearch? SearchOf(ListWorkflowsRequest request)
     {
         if (request is { Labels.Count: 0, Error: "", SinceUnixMs: 0, UntilUnixMs: 0, Children: false, Paused: false }) return null;
-        if (request.Labels.Count > RunLabels.CountMax
+        if (request.Labels.Count > LabelRules.CountMax
             || request.Labels.Sum(static label => label.Length) + request.Error.Length > SearchLengthMax)
-            throw ApiErrors.Invalid($"A search has at most {RunLabels.CountMax} labels, and {SearchLengthMax} characters with its error.");
+            throw ApiErrors.Invalid($"A search has at most {LabelRules.CountMax} labels, and {SearchLengthMax} characters with its error.");
         return new RunSearch(
             [.. request.Labels], request.Error, request.SinceUnixMs, request.UntilUnixMs, request.Children, request.Paused);
     }

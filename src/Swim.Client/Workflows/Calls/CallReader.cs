@@ -43,7 +43,7 @@ internal sealed class CallReader(HandlerTable handlers, StepTable steps, Func<Ha
         if (result.IsAssignableTo(typeof(ITaskResult)))
             throw new ArgumentException($"{call.Target} returns a TaskResult. Let it return a value, and make the further calls here.");
         Marks.Add(handler.Marks);
-        var arguments = JobArguments.Of(handler, call.Values, Json, StepDocument.ExtraMember);
+        var arguments = JobArguments.OfAnySize(handler, call.Values, Json, StepDocument.ExtraMember);
         return new StepCall(handler.Task, handler.Inputs, arguments, undo is null ? null : ReadUndo(undo));
     }
 

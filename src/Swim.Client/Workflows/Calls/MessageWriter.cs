@@ -2,6 +2,7 @@ using System.Linq.Expressions;
 using System.Text;
 using Google.Protobuf;
 using Swim.Client.Enqueueing;
+using Swim.Client.Flows.Compiling;
 using Swim.Client.Handlers.Lookup;
 using Swim.Client.Jobs;
 using Swim.Client.Signals;
@@ -31,12 +32,16 @@ internal sealed record StepMessage(string Name, string Json, WorkflowMessage Mes
 
 /// <summary>
 /// Converts a workflow method's signals, requests and jobs for other workflows into <c>StepMessage</c>s. A mistake in the code throws
-/// <c>ArgumentException</c>, which blocks the run. A value that may have come from a user throws <see cref="InvalidMessageException"/>.
+/// <c>ArgumentException</c>, which blocks the run. A value that may have come from a user throws <see cref="InvalidValueException"/>.
 /// </summary>
 /// <remarks>The wording of a step's name must never change, because it is stored in journals and compared in a replay.</remarks>
 internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowScheduler scheduler, string @namespace, StepTable steps)
 {
     private const int PayloadBytesMax = 32 << 10;
+    private const int NameLengthMax = 64;
+
+    // A node's limit, which applies to the key as it is written in the document.
+    private const int ConcurrencyKeyLengthMax = 256;
     private const string KeyRuleText = "must have 1 to 255 bytes, and no control characters or halves of surrogate pairs.";
 
     public StepMessage Signal(Recipient recipient, string signal, object? payload, Type type, bool isRequest)
@@ -44,10 +49,10 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
         var message = new WorkflowMessage { Signal = signal, IsRequest = isRequest };
         if (recipient.IsKey) message.Key = recipient.Name;
         else message.WorkflowId = recipient.Name;
-        if (recipient.IsKey && !IsKey(recipient.Name)) throw new InvalidMessageException(signal, $"The recipient's key {KeyRuleText}");
+        if (recipient.IsKey && !IsKey(recipient.Name)) throw new InvalidValueException(signal, $"The recipient's key {KeyRuleText}");
         if (!recipient.IsKey && !JobRelations.IsId(recipient.Name))
         {
-            throw new InvalidMessageException(
+            throw new InvalidValueException(
                 signal, "The recipient's ID must have 32 hexadecimal digits. For a job key, use WorkflowWithKey or Entity.");
         }
 
@@ -65,7 +70,7 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
 
         if (Encoding.UTF8.GetByteCount(json) > PayloadBytesMax)
         {
-            throw new InvalidMessageException(
+            throw new InvalidValueException(
                 signal, $"The payload has more than {PayloadBytesMax >> 10} KiB of JSON. Store it, and send its ID.");
         }
 
@@ -76,7 +81,7 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
     {
         var (request, method) = Submit(call, options);
         if (JobDocument.FindTimeError(options, steps.Draft.Time) is { } error && !WasEnqueuedFor(options.At.GetValueOrDefault()))
-            throw new InvalidMessageException(method.Name, error);
+            throw new InvalidValueException(method.Name, error);
         var json = request.InputJson;
         request.InputJson = "";
         return new StepMessage(NameOf(method.Name), json, new WorkflowMessage { Start = request.ToByteString() })
@@ -93,8 +98,23 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
     {
         { Key: { } key } when !IsKey(key) => $"The job key {KeyRuleText}",
         { After: { } id } when !JobRelations.IsId(id) => "After must be the ID of a job, which has 32 hexadecimal digits.",
-        _ => JobDocument.FindOptionsError(new JobOptions { Delay = options.Delay, ConcurrencyKey = options.ConcurrencyKey }),
+        { ConcurrencyKey: { } key } when DocumentSyntax.AsLiteral(key).Length > ConcurrencyKeyLengthMax =>
+            $"ConcurrencyKey can have up to {ConcurrencyKeyLengthMax} characters. Shorten it.",
+        _ => JobDocument.FindOptionsError(new JobOptions { Delay = options.Delay, ConcurrencyKey = options.ConcurrencyKey })
+            ?? Syntax.LabelRules.FindError(options.Labels?.ToArray(), static name => RunLimits.Truncate(name, NameLengthMax)),
     };
+
+    private static void CopyHeaders(Submission job, SubmitWorkflowRequest request, string name)
+    {
+        try
+        {
+            if (job.Headers is { } headers) HeaderRules.ValidateAndCopy(request.Headers, headers!, name);
+        }
+        catch (ArgumentException invalid)
+        {
+            throw new InvalidValueException(name, RunLimits.Truncate(invalid.Message, RunLimits.MessageLengthMax));
+        }
+    }
 
     // Releases before 0.8 accepted any due time, and their decisions must still replay.
     private bool WasEnqueuedFor(DateTimeOffset time) => steps.Draft.Stored.Any(command =>
@@ -103,14 +123,14 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
     private Submission Encode(JobCall call, HandlerBinding handler, JobOptions options)
     {
         var name = handler.Task.Name;
-        if (FindValueError(options) is { } error) throw new InvalidMessageException(name, error);
+        if (FindValueError(options) is { } error) throw new InvalidValueException(name, error);
         try
         {
             return JobDocument.Encode(call, handler, options, steps.Json, environment.Handlers.Lookup);
         }
         catch (ArgumentException invalid) when (invalid.Message.StartsWith(JobArguments.DescribeTooLarge(name), StringComparison.Ordinal))
         {
-            throw new InvalidMessageException(name, JobArguments.DescribeTooLarge(name));
+            throw new InvalidValueException(name, JobArguments.DescribeTooLarge(name));
         }
     }
 
@@ -133,7 +153,7 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
         var job = Encode(call, handler, options);
         var request = job.Request.ToWire();
         steps.Marks.Add(handler.Marks);
-        if (job.Headers is { } headers) HeaderRules.ValidateAndCopy(request.Headers, headers!, handler.Task.Name);
+        CopyHeaders(job, request, handler.Task.Name);
         request.KeyIsCustom = options is { Key: { } key, IfKeyExists: KeyRule.Once } && Syntax.GeneratedKeyFormat.Matches(key);
         if (request.Aliases.Count == 0) request.Aliases.Add(handler.Task.Aliases);
         return (request, handler.Task);

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using Swim.Client.Flows;
+using Swim.Client.Jobs;
 using Swim.Client.Values;
 using Swim.Client.Workflows.Calls;
 using CommandKind = Swim.V1.DecisionCommand.Types.Kind;
@@ -13,8 +14,8 @@ namespace Swim.Client.Workflows.Replay;
 /// <summary>
 /// Tracks the open steps of one workflow method instance. It starts calls, delays and waits, records them in the current
 /// <c>DecisionDraft</c>, and completes or cancels them as inputs arrive. Invalid use blocks the run instead of throwing, because a broad
-/// <c>catch</c> in the method would hide an exception. Only a message with an invalid value fails its task, since no deployment could fix
-/// that value.
+/// <c>catch</c> in the method would hide an exception. Only an invalid value that may have come from a user fails its task, since no
+/// deployment could fix it.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "An instance is dropped without running its code, and the source holds no timer.")]
 internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJson json, StepDocumentCache documents, StepWarnings warnings)
@@ -70,6 +71,8 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         try
         {
             var call = read();
+            if (!call.Arguments.IsWithinLimit)
+                return Fail<T>(new InvalidValueException(call.Task.Name, JobArguments.DescribeTooLarge(call.Task.Name)), location);
             var (document, input) = documents.Write(call, options, Draft.IsReplay);
             var step = new Step<T>
             {
@@ -108,7 +111,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
             };
             return TryOpen(step, null, cancel) ? step.Task : Never<T>();
         }
-        catch (InvalidMessageException invalid)
+        catch (InvalidValueException invalid)
         {
             return Fail<T>(invalid, location);
         }
@@ -270,10 +273,10 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         return Never<T>();
     }
 
-    // The message becomes no step, and leaves no trace in the journal, because a replay finds the same values invalid.
-    private Task<T> Fail<T>(InvalidMessageException invalid, SourceLine location)
+    // The call or message becomes no step, and leaves no trace in the journal, because a replay finds the same values invalid.
+    private Task<T> Fail<T>(InvalidValueException invalid, SourceLine location)
     {
-        warnings.OnInvalidMessage(Draft, location, invalid.Message);
+        warnings.OnInvalidValue(Draft, location, invalid.Message);
         var failed = Task.FromException<T>(new StepFailedException(0, invalid.Name, SwimErrorCodes.InvalidArgument, invalid.Message));
 
         // A method is free to ignore a message. Reading the exception marks it as observed.

@@ -31,9 +31,9 @@ internal sealed partial class StepWarnings(WorkflowInstance run, ILogger log)
         else Discarded(log, Workflow, wait.Name, eventId, wait.Source, reason);
     });
 
-    public void OnInvalidMessage(DecisionDraft draft, SourceLine location, string reason)
+    public void OnInvalidValue(DecisionDraft draft, SourceLine location, string reason)
     {
-        if (!draft.IsReplay) Write(() => InvalidMessage(log, Workflow, location, reason));
+        if (!draft.IsReplay) Write(() => InvalidValue(log, Workflow, location, reason));
     }
 
     public void OnHandlerFailed(DecisionDraft draft, Step wait, Exception reason)
@@ -72,11 +72,11 @@ internal sealed partial class StepWarnings(WorkflowInstance run, ILogger log)
         ILogger log, string workflow, string name, string signalId, SourceLine source, Exception why);
 
     /// <summary>
-    /// A <see href="docs/guide/workflow-messages.md">message</see> wasn't sent, because a value such as its job key is invalid. Its step
-    /// fails with <c>INVALID_ARGUMENT</c>.
+    /// A step failed with <c>INVALID_ARGUMENT</c> before it started. Its arguments are too large, or its
+    /// <see href="docs/guide/workflow-messages.md">message</see> has an invalid value, such as a job key or a label.
     /// </summary>
-    [LoggerMessage(2126, LogLevel.Warning, "Run {Workflow} didn't send the message at {Source}. {Reason}")]
-    private static partial void InvalidMessage(ILogger log, string workflow, SourceLine source, string reason);
+    [LoggerMessage(2126, LogLevel.Warning, "Run {Workflow} didn't start the step at {Source}. {Reason}")]
+    private static partial void InvalidValue(ILogger log, string workflow, SourceLine source, string reason);
 
     /// <summary>
     /// A step was skipped because the run was cancelled or timed out. If it must still run, make it a

@@ -94,7 +94,7 @@ internal static class CanonicalWorkflow
     private static List<string> ReadLabels(ref Utf8JsonReader reader)
     {
         var labels = new List<string>();
-        while (labels.Count < RunLabels.CountMax && reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        while (labels.Count < LabelRules.CountMax && reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
             var name = reader.GetString();
             if (reader.Read()) labels.Add($"{name}={reader.GetString()}");

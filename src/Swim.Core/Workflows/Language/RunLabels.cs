@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json.Nodes;
 
 namespace Swim.Core.Workflows;
@@ -9,30 +8,12 @@ namespace Swim.Core.Workflows;
 /// </summary>
 internal static class RunLabels
 {
-    /// <summary>The maximum number of labels of a workflow.</summary>
-    public const int CountMax = 32;
-
-    // The size limit for all labels together. It is small because one reply can list 1,000 workflows with their labels.
-    internal const int BytesMax = 2_048;
-
     /// <summary>Validates a set of labels. Returns an error message, or null if they are valid.</summary>
     public static string? FaultOf(IReadOnlyDictionary<string, string> labels) => Validate(labels.ToArray());
 
     /// <inheritdoc cref="FaultOf"/>
-    internal static string? Validate(ReadOnlySpan<KeyValuePair<string, string>> labels)
-    {
-        var bytes = 0L;
-        foreach (var (name, value) in labels) bytes += Encoding.UTF8.GetByteCount(name) + Encoding.UTF8.GetByteCount(value);
-        if (labels.Length > CountMax || bytes > BytesMax)
-            return $"A workflow can have {CountMax} labels of {BytesMax} bytes together: remove or shorten some.";
-        foreach (var (name, value) in labels)
-        {
-            if (!IsValidLabel(name, value))
-                return $"The label '{DocumentPath.Shorten(name)}' needs a name of letters, digits and _-./ and a value in one line.";
-        }
-
-        return null;
-    }
+    internal static string? Validate(ReadOnlySpan<KeyValuePair<string, string>> labels) =>
+        LabelRules.FindError(labels, static name => DocumentPath.Shorten(name));
 
     /// <summary>
     /// Returns the definition with these labels instead of its own. If there are no labels, the definition is returned unchanged.
@@ -66,15 +47,5 @@ internal static class RunLabels
         labels.Count == 0 ? null : new(ToMap(labels).Select(static label => KeyValuePair.Create(label.Key, (JsonNode?)label.Value)));
 
     /// <summary>Returns true if the string is a valid label name.</summary>
-    public static bool IsName(string name) => IsValidLabel(name, "");
-
-    internal static bool IsValidLabel(ReadOnlySpan<char> name, ReadOnlySpan<char> value)
-    {
-        foreach (var character in name)
-        {
-            if (!char.IsLetterOrDigit(character) && character is not ('_' or '-' or '.' or '/')) return false;
-        }
-
-        return !name.IsEmpty && !ControlCharacters.AreIn(value);
-    }
+    public static bool IsName(string name) => LabelRules.IsValid(name, "");
 }

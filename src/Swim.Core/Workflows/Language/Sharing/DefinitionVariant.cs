@@ -73,7 +73,7 @@ internal readonly record struct DefinitionVariant(string[]? Labels, string? Key)
     // Returns null if the labels are invalid, or aren't in the form that nodes write.
     private static string[]? ReadLabels(ReadOnlySpan<byte> json)
     {
-        if (json.Length > RunLabels.BytesMax) return null;
+        if (json.Length > LabelRules.BytesMax) return null;
         Span<char> buffer = stackalloc char[json.Length];
         var labels = new List<string>(1);
         var reader = new Utf8JsonReader(json);
@@ -88,7 +88,7 @@ internal readonly record struct DefinitionVariant(string[]? Labels, string? Key)
         }
 
         labels.Sort(StringComparer.Ordinal);
-        return labels.Count is > 0 and <= RunLabels.CountMax ? [.. labels] : null;
+        return labels.Count is > 0 and <= LabelRules.CountMax ? [.. labels] : null;
     }
 
     private static string? ReadLabel(ref Utf8JsonReader reader, scoped Span<char> buffer)
@@ -98,7 +98,7 @@ internal readonly record struct DefinitionVariant(string[]? Labels, string? Key)
             var name = buffer[..reader.CopyString(buffer)];
             if (!reader.Read() || reader.TokenType != JsonTokenType.String) return null;
             var value = buffer.Slice(name.Length, reader.CopyString(buffer[name.Length..]));
-            return RunLabels.IsValidLabel(name, value) ? string.Concat(name, "=", value) : null;
+            return LabelRules.IsValid(name, value) ? string.Concat(name, "=", value) : null;
         }
         catch (InvalidOperationException)
         {

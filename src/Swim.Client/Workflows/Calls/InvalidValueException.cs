@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace Swim.Client.Workflows.Calls;
 
 /// <summary>
-/// Reports that a message can't be sent because of a value, such as its recipient's key. The workflow method gets a
+/// Reports that a step can't start because of a value, such as the key of a message's recipient. The workflow method gets a
 /// <see cref="StepFailedException"/> instead.
 /// </summary>
 /// <remarks>
@@ -11,7 +11,7 @@ namespace Swim.Client.Workflows.Calls;
 /// </remarks>
 [SuppressMessage("Design", "CA1032", Justification = "It is always created with a reason.")]
 [SuppressMessage("Design", "CA1064", Justification = "It never reaches the application.")]
-internal sealed class InvalidMessageException(string name, string message) : Exception(message)
+internal sealed class InvalidValueException(string name, string message) : Exception(message)
 {
     /// <summary>Gets the name of the signal or the handler.</summary>
     public string Name => name;
