@@ -18,7 +18,8 @@ namespace Swim.Core.Api;
 /// favor of an open workflow.</item>
 /// <item>If a plain key has a proposal that is still undecided, the submission waits for that decision in <c>KeyWaitTable</c>.</item>
 /// <item><c>SubmissionServer.Validate</c> checks ownership, the idempotency key, the language level, the parent of a continuation, the
-/// backlog and memory. <c>AcceptedWorkGate</c> lets what an open workflow sends exceed the last two.</item>
+/// backlog and memory. <c>AcceptedWorkGate</c> lets what an open workflow sends exceed the last two.
+/// <c>SubmissionServer.ConfirmSender</c> first waits for the sender's owners, if this node isn't one of them.</item>
 /// <item>If the workflow has already been deleted, its tombstone proves that it was stored, and the reply is sent immediately.</item>
 /// <item>If the namespace has limits, <c>SubmissionServer.RequestAdmission</c> asks the node that enforces them.</item>
 /// <item><c>RunWriter.WriteDefinition</c> stores the workflow, <c>JobKeyServer.OnStored</c> applies the key's rule, and
@@ -28,7 +29,7 @@ namespace Swim.Core.Api;
 /// <item><c>DurabilityWaitTable.Add</c> sends the reply once enough owners have the workflow.</item>
 /// </list>
 /// <para>
-/// The state may change while a submission waits in step 2 or 5, so <c>SubmissionServer.ServeAgain</c> then starts at step 1.
+/// The state may change while a submission waits, so <c>SubmissionServer.ServeAgain</c> then starts at step 1.
 /// </para>
 /// <para>Invariants:</para>
 /// <list type="bullet">
@@ -57,6 +58,11 @@ internal sealed class SubmissionServer(
     public required KeyArbiter Keys { get; init; }
 
     public required KeyWaitTable KeyWaits { get; init; }
+
+    /// <summary>Tells a full node whether a workflow that is stored here may send it work.</summary>
+    public static Reply CheckSender(WorkflowCells sender, CheckSenderCommand check) => AcceptedWorkGate.CanSend(sender, check.Namespace)
+        ? new Found(sender.Id)
+        : new Refused(RefusalReason.NotFound, "NOT_FOUND", "The sender isn't running.");
 
     /// <summary>Returns the reply, or null if the reply is sent later.</summary>
     public Reply? Serve(CommandOrigin caller, SubmitCommand submit) => Serve(new PendingSubmission(caller, submit));
@@ -104,6 +110,9 @@ internal sealed class SubmissionServer(
         var isStored = store.Find(submit.Id)?.IsComplete == true;
         if (!isStored)
         {
+            if (!pending.IsSenderConfirmed && writes.AcceptedWork.FindRemoteSender(submit) is { } sender
+                && FindOverload(submit) is { } overload)
+                return ConfirmSender(pending, sender, overload);
             if (!pending.IsAdmitted && store.System.Limits.ContainsKey(submit.Namespace)) return RequestAdmission(pending, submit);
             if (pending.NamespaceRejection is { } atLimit && !writes.AcceptedWork.MayExceedNamespace(submit)) return atLimit;
             Write(submit, supersededBy, exceedsNamespace: pending.NamespaceRejection is not null);
@@ -171,6 +180,14 @@ internal sealed class SubmissionServer(
         Holder = holder,
         IsKeyUnconfirmed = store.Find(holder)?.IsKeyUnconfirmed == true,
     };
+
+    // Always returns null, because the reply is sent once the sender's owners have answered. A real sender repeats a rejected submission.
+    private Reply? ConfirmSender(PendingSubmission pending, WorkflowId sender, Refused overload)
+    {
+        relay.SendInternal(new CheckSenderCommand(pending.Command.Namespace, sender), reply =>
+            pending.Caller.SendReply(turn, reply is Found ? ServeAgain(pending with { IsSenderConfirmed = true }) : overload));
+        return null;
+    }
 
     // Always returns null, because the reply is sent once the node that enforces the limits has answered.
     private Reply? RequestAdmission(PendingSubmission pending, SubmitCommand submit)

@@ -39,6 +39,7 @@ internal enum CommandType : byte
     DiscardSignal = 28,
     PoolPauses = 29,
     CancelOverlap = 30,
+    CheckSender = 31,
 }
 
 /// <summary>The type tag that starts an encoded reply. Never reuse a number.</summary>
@@ -110,6 +111,8 @@ internal static class CommandTable
         Add(CommandType.Operate, OperationCodec.Form, static (api, caller, command) => api.Changes.Operate(caller, command));
         Add(CommandType.Schedule, ScheduleCommand.Form, static (api, caller, command) => api.ScheduleServer.Serve(caller, command));
         Add(CommandType.Admit, AdmitCommand.Form, static (api, _, command) => api.NamespaceLimiter.Admit(command));
+        Add(CommandType.CheckSender, CheckSenderCommand.Form,
+            static (api, _, command) => api.Finder.ServeRead(command, SubmissionServer.CheckSender));
         Add(CommandType.Namespaces, NamespacesCommand.Form, static (api, caller, command) => api.System.Serve(caller, command));
         Add(CommandType.PoolPauses, PoolPausesCommand.Form, static (api, caller, command) => api.System.Serve(caller, command));
         Add(CommandType.RemoveMember, RemoveMemberCommand.Form, static (api, caller, command) => api.System.Serve(caller, command));

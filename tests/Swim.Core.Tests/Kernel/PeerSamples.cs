@@ -83,6 +83,7 @@ internal static class PeerSamples
             new CheckAnswers(77, HasCaughtUp: true, [new CheckedWrites(17, 4, writes)]),
             new CheckAnswers(77, HasCaughtUp: false, [new CheckedWrites(17, 4, writes)]) { CannotCatchUp = true },
             new Forward(1, new CancelOverlapCommand("default", Workflow, 1_800_000_000_000)),
+            new Forward(1, new CheckSenderCommand("default", Workflow)),
             dispatch,
             dispatch with { ForWorker = new WorkerTerms(7, "", "default", "", default) },
             dispatch with { ForWorker = new WorkerTerms(7, "", "default", "", default) { HasJobDefaults = true } },

@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.State;
 using Swim.Simulation.Backlogs;
@@ -151,6 +152,30 @@ public sealed class AcceptedWorkTests
 
         foreach (var id in new[] { finished, late.Id })
             Assert.Equal("QUEUE_FULL", Assert.IsType<Refused>(cluster.Ask(late with { EnqueuedBy = id })).Code);
+    }
+
+    [Theory]
+    [InlineData(null, false)]
+    [InlineData(SealingCluster.Succeeds, false)]
+    [InlineData(Jobs.JobCluster.Delayed, false)]
+    [InlineData("""{"tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":30000,"value":1}}]}""", true)]
+    public void A_full_node_asks_the_owners_of_a_sender_that_it_does_not_store(string? senderDocument, bool isRunning)
+    {
+        var cluster = new SealingCluster(4);
+        var map = cluster[0].Placement!.Map;
+        var senderKey = SealingCluster.KeysOf(bucket => !map.IsHomeOwner(bucket, cluster.Nodes[0].Id)).First();
+        var sender = SealingCluster.Submission(senderKey, senderDocument ?? SealingCluster.Succeeds);
+        Assert.True(cluster.RunUntil(() => cluster[0].ClusterLevel >= ClusterVersion.V7, 120));
+        if (senderDocument is not null) Assert.IsType<Submitted>(cluster.Ask(sender));
+        cluster.Run(3);
+        for (var node = 0; node < 4; node++) cluster[node].OnDiskShort(true);
+        cluster.Run(3);
+        var job = SealingCluster.Submission(SealingCluster.KeysOf(cluster[0].Placement!.Plans).First());
+
+        var reply = cluster.Ask(job with { EnqueuedBy = sender.Id });
+
+        Assert.Equal(isRunning ? null : "DISK_FULL", (reply as Refused)?.Code);
+        Assert.Equal(isRunning, cluster[0].Peek(job.Id) is not null);
     }
 
     private static Backlog Fill(SealingCluster cluster, BacklogKind kind)

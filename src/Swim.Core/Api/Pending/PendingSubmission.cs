@@ -10,4 +10,7 @@ internal readonly record struct PendingSubmission(CommandOrigin Caller, SubmitCo
 {
     /// <summary>The rejection that the namespace would have given to new work when it admitted this workflow, or null.</summary>
     public Refused? NamespaceRejection { get; init; }
+
+    /// <summary>True if an owner of the submission's sender has confirmed that the sender is running.</summary>
+    public bool IsSenderConfirmed { get; init; }
 }

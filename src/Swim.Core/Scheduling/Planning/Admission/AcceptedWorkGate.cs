@@ -24,12 +24,20 @@ internal sealed class AcceptedWorkGate(TurnContext turn, CellStore store, OwnerM
     private Allowance? _nodeAllowance;
     private long _diskBytes;
 
+    /// <summary>Returns true if the workflow is running in the namespace, and so may be waiting for a submission.</summary>
+    public static bool CanSend(WorkflowCells sender, string @namespace) => sender.Submission?.Namespace == @namespace
+        && DerivedRun.Of(sender).IsOpen && (sender.MethodRoot is not null || sender.HasStarted || sender.Phase != WorkflowPhase.Active);
+
     /// <summary>Returns true if a sender may be waiting for this workflow to make room in the node's allowance.</summary>
     public bool IsInAllowance(WorkflowCells cells) => _nodeAllowance?.HasRecipient(cells.RootId) == true;
 
     /// <summary>Returns true if the submission may be stored, although the node would reject new work in this way.</summary>
     public bool MayExceed(Refused overload, SubmitCommand submit) =>
         SenderOf(submit) is { } sender && HasRoomOnNode(sender, submit.Bucket) && !(IsAboutDisk(overload) && _diskBytes >= DiskBytesMax);
+
+    /// <summary>Returns the submission's sender if only other nodes can check it, and they understand the question.</summary>
+    public WorkflowId? FindRemoteSender(SubmitCommand submit) =>
+        submit.EnqueuedBy is { } id && store.Find(id) is null && store.System.Level.IsActive(ClusterVersion.V7) ? id : null;
 
     /// <summary>Returns true if the submission may be stored, even if its namespace has too many workflows or tasks.</summary>
     public bool MayExceedNamespace(SubmitCommand submit) => SenderOf(submit) is { } sender
@@ -64,10 +72,7 @@ internal sealed class AcceptedWorkGate(TurnContext turn, CellStore store, OwnerM
 
     private static bool IsAboutDisk(Refused overload) => overload.Code == "DISK_FULL";
 
-    private static bool CanSend(WorkflowCells sender, string @namespace) => sender.Submission?.Namespace == @namespace
-        && DerivedRun.Of(sender).IsOpen && (sender.MethodRoot is not null || sender.HasStarted || sender.Phase != WorkflowPhase.Active);
-
-    // Any client can name a sender, and only the sender's owners can tell whether it is running.
+    // Any client can name a sender, and only the sender's owners can tell whether it is running. `SubmissionServer` asks them.
     private WorkflowId? SenderOf(SubmitCommand submit) => submit.EnqueuedBy is { } id
         && (store.Find(id) is { } sender ? CanSend(sender, submit.Namespace) : !turn.Placement.Acts(Buckets.BucketOf(id.Place)))
         ? id
