@@ -63,6 +63,8 @@ internal sealed class HeldWorkMonitor(TurnContext turn, CellStore store, HeldDec
             turn.Outbox.Notify(new WorkHeld(overdue.Count, workflow, reason));
         }
 
-        return new HeldWorkHealth(overdue.Count, $"Held decisions: {overdue.Count}, such as one of workflow {workflow}. {reason}");
+        // The description of a minority already has the cause and the remedy.
+        var summary = $"Held decisions: {overdue.Count}, such as one of workflow {workflow}.";
+        return new HeldWorkHealth(overdue.Count, turn.IsInMinority ? summary : $"{summary} {reason}");
     }
 }

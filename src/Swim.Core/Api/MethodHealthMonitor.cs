@@ -51,7 +51,7 @@ internal sealed class MethodHealthMonitor(TurnContext turn, CellStore store, Run
         var large = planned.FindAll(IsLarge);
         string?[] reports =
         [
-            Report(MethodTroubleKind.NoQuorum, "wait for a quorum", stalled, agreement.FindStallReason),
+            Report(MethodTroubleKind.NoQuorum, "wait for a quorum", stalled, DescribeStall),
             Report(MethodTroubleKind.Blocked, "are blocked", blocked, run => CauseOf(_failing[run.Id].Failure)),
             Report(MethodTroubleKind.NearLimit, "are past half of a limit", large,
                 static run => MethodRunText.SizeWarningOf(run.Method!.Journal)),
@@ -95,6 +95,10 @@ internal sealed class MethodHealthMonitor(TurnContext turn, CellStore store, Run
 
         return blocked;
     }
+
+    // The description of a minority already has the remedy.
+    private string? DescribeStall(WorkflowCells run) =>
+        turn.IsInMinority ? "This node reaches no majority of the members." : agreement.FindStallReason(run);
 
     private string? Report(MethodTroubleKind kind, string problem, List<WorkflowCells> affected, Func<WorkflowCells, string?> describe)
     {

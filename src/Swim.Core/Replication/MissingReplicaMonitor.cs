@@ -56,6 +56,8 @@ internal sealed class MissingReplicaMonitor(
                 + "Keep the data directories when you deploy, or make the instances ephemeral.";
         }
 
+        // The description of a minority already has the remedy.
+        if (turn.Placement.IsDown(member) && turn.IsInMinority) return "is down.";
         if (turn.Placement.IsDown(member)) return $"is down. Start it, or if it is gone for good, remove it {DescribeRemoval(member)}.";
         if (turn.Placement.Withdrawn.Contains(member))
             return "stores no new work, because it ran out of memory or disk space. Its own health says what to do.";

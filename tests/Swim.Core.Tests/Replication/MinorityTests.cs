@@ -84,6 +84,36 @@ public sealed class MinorityTests
     }
 
     [Fact]
+    public void The_health_names_the_remedy_once()
+    {
+        Start(3);
+        _cluster.Cut(1);
+        Submit("{tasks: [{id: a, fail()}]}");
+        _cluster.RunFor(40_000);
+
+        var node = _cluster.Replicas[new NodeId(1)];
+        var health = $"{node.DegradedReason} {node.HeldWork.Report}";
+
+        Assert.Matches("Member n2 is down.*reaches only 1 of 3 members.*Held decisions: 1", health);
+        Assert.All(["swim remove", "DecideAloneAfter"], remedy => Assert.Equal(2, health.Split(remedy).Length));
+    }
+
+    [Theory, InlineData("hf-lock/report", true), InlineData("hf/report", false)]
+    public void Only_the_lease_of_a_Hangfire_lock_expires_in_a_minority(string key, bool expires)
+    {
+        Start(3);
+        var lease = KernelCluster.Submission(Loose.Json("{tasks: [{id: w, wait_for: {delay: 20s}}]}"), key);
+        Assert.IsType<Submitted>(_cluster.Ask(1, lease));
+        _cluster.RunFor(1_000);
+
+        _cluster.Cut(1);
+        _cluster.RunFor(25_000);
+
+        Assert.True(IsInMinority(1));
+        Assert.Equal(expires, _cluster.Replicas[new NodeId(1)].Peek(lease.Id)!.State == WorkflowState.Succeeded);
+    }
+
+    [Fact]
     public void A_recurring_job_runs_only_on_the_majority()
     {
         Start(3);
