@@ -24,8 +24,8 @@ public sealed class OverloadHealthTests
             $"the node is {status}", async () => (await health.CheckHealthAsync()).Entries["swim"].Status == status);
     }
 
-    [Fact]
-    public async Task A_rejection_degrades_the_node_and_an_application_without_a_node()
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_rejection_degrades_the_node_and_an_application_without_a_node(bool isBatch)
     {
         await using var node = await TestApp.NodeAsync(static _ => { });
         var port = node.Web.Services.GetRequiredService<EmbeddedNode>().Started!.GrpcPort;
@@ -35,7 +35,10 @@ public sealed class OverloadHealthTests
         await TestCluster.UntilAsync("both are healthy", async () =>
             (await CheckAsync(node)).Status == HealthStatus.Healthy && (await CheckAsync(app)).Status == HealthStatus.Healthy);
 
-        await Assert.ThrowsAsync<SwimException>(() => app.Client.StartAsync(TestApp.One("no:worker")));
+        var batch = app.Client.NewBatch();
+        batch.Enqueue(new V1.SubmitWorkflowRequest { Document = TestApp.One("no:worker") });
+        await Assert.ThrowsAnyAsync<SwimException>(
+            () => isBatch ? (Task)batch.SubmitAsync() : app.Client.StartAsync(TestApp.One("no:worker")));
 
         Assert.All([await CheckAsync(node), await CheckAsync(app)], static check =>
         {

@@ -119,6 +119,37 @@ public sealed class WithdrawalTests
     }
 
     [Fact]
+    public void A_withdrawn_node_returns_beside_a_member_whose_disk_is_full()
+    {
+        RunShortOfDisk();
+        _cluster.Nodes[1].Fill(0);
+        foreach (var key in KeysOf(_cluster[0].Placement!.Plans).Take(60)) _cluster.Nodes[0].Ask(Submission(key), static _ => { });
+        Assert.True(_cluster.RunUntil(() => _cluster[1].StandsStill));
+
+        _cluster[Short].OnDiskShort(false);
+
+        Assert.True(_cluster.RunUntil(() => _cluster[0].Placement!.Withdrawn.Count == 0, 60), _cluster[Short].DegradedReason);
+        _cluster.Run(15);
+        Assert.True(_cluster[1].StandsStill);
+        RunJob("passes", Short);
+    }
+
+    [Fact]
+    public void A_withdrawn_node_leaves_a_minority_as_soon_as_it_reaches_the_others()
+    {
+        RunShortOfDisk();
+        _cluster.Simulator.Inflict(new CutFault([Short], [0, 1]));
+        _cluster.Simulator.Inflict(new CutFault([0, 1], [Short]));
+        Assert.True(_cluster.RunUntil(() => _cluster[Short].HeldWork.Minority is not null));
+
+        _cluster.Simulator.Heal();
+
+        // A node that waited for a repair would give up only after a minute.
+        Assert.True(_cluster.RunUntil(() => _cluster[Short].HeldWork.Minority is null, 30));
+        Assert.Contains(_cluster.Nodes[Short].Id, _cluster[Short].Placement!.Withdrawn);
+    }
+
+    [Fact]
     [Trait("Runs", "Always")]
     public void A_small_node_stays_out_while_the_backlog_does_not_fit_and_returns_once()
     {
