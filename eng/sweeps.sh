@@ -68,6 +68,7 @@ for scenario in calm crash-10 detect paused reuse cut-1m; do sweep --membership 
 sweep --scenario everything --seeds "$(seeds 1 80)"
 sweep --scenario isolation,once-mixed,keys --seeds "$(seeds 11 40)" --nodes 5
 sweep --scenario once-rivals,upgrade-auto --seeds "$(seeds 11 30)" --nodes 3
+sweep --scenario upgrade-level --seeds "$(seeds 1 10)" --nodes 3
 sweep --scenario links --seeds "$(seeds 1 100)"
 sweep --scenario methods --seeds "$(seeds 1 100)"
 sweep --scenario pair --nodes 2 --seeds "$(seeds 1 30)"

@@ -1,5 +1,7 @@
+using Swim.Core.Primitives;
 using Swim.Simulation.Membership;
 using Swim.Simulation.Scenarios;
+using Swim.Simulation.Time;
 using Xunit;
 
 namespace Swim.Simulation.Tests.Scenarios;
@@ -23,6 +25,20 @@ public sealed class EveryScenarioTests
 
         // Most promises are about acknowledged workflows: a cluster that refuses everything would keep them.
         Assert.InRange(run.Metrics.GetValueOrDefault("acked"), run.Workflows / 3, run.Workflows);
+    }
+
+    [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
+    public void The_scenario_that_raises_the_level_works_at_the_old_one_first()
+    {
+        int[] levels = [];
+
+        var run = ScenarioRunner.Run(Scenario.Find("upgrade-level")!, 3, 1, cluster => cluster.Post(
+            EventKind.Fault, -1, TimeSpan.FromSeconds(7),
+            () => levels = [.. cluster.UpNodes.Select(static node => node.Replica!.ClusterLevel).Distinct()]));
+
+        Assert.True(run.IsOk, string.Join('\n', run.Broken));
+        Assert.Equal([ClusterVersion.Minimum], levels);
     }
 
     [Theory]

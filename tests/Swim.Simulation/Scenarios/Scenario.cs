@@ -56,6 +56,7 @@ internal sealed record Scenario(string Name, string Summary, Func<Prng, int, Sce
         UpgradeScenario.Rolling,
         UpgradeScenario.Split,
         AutomaticLevelScenario.Scenario,
+        OldLevelScenario.Scenario,
         MajorityScenario.Scenario,
         MajorityScenario.Clock,
         MajorityScenario.Skew,
