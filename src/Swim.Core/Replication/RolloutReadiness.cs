@@ -1,7 +1,11 @@
+using Swim.Core.Contract;
 using Swim.Core.Placement;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication;
+
+/// <summary>Tells the host to announce that this node is no longer starting, which makes it an owner of limits.</summary>
+internal sealed record NodeSettled : Output;
 
 /// <summary>
 /// Decides whether a rolling deployment may stop the next node, now that this node has started. That is safe once this node has repaired
@@ -45,7 +49,9 @@ internal sealed class RolloutReadiness(
         WaitReason = obstacle ?? (turn.Now.Since(_stableSinceTicks!.Value) < StableTime
             ? "The node has its data, and waits a moment for news of the others."
             : null);
-        if (WaitReason is null) _repairedRingByPeer.Clear();
+        if (WaitReason is not null) return;
+        _repairedRingByPeer.Clear();
+        if (placement.IsStarting(turn.Self)) turn.Outbox.Add(new NodeSettled());
     }
 
     private string? FindObstacle(PlacementView placement, List<NodeId> awaited)

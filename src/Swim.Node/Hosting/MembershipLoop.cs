@@ -233,6 +233,10 @@ internal sealed class MembershipLoop : IDisposable
     /// <summary>Returns true if a member has been removed from the cluster, in which case the API no longer lists it.</summary>
     public bool IsRemoved(MemberRecord member) => member.State == MemberState.Left && _removals.ContainsKey(member.Id);
 
+    /// <summary>Announces that this node is no longer starting.</summary>
+    public void AnnounceSettled() =>
+        _loop.Post(now => { _core.Announce(now, _core.Self.Meta with { IsStarting = false }, _outbox); ProcessOutputs(); });
+
     /// <summary>Announces whether this node is draining, which means that it accepts no new tasks.</summary>
     public void AnnounceDraining(bool isDraining) =>
         _loop.Post(now => { _core.Announce(now, _core.Self.Meta with { IsDraining = isDraining }, _outbox); ProcessOutputs(); });

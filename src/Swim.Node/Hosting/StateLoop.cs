@@ -271,6 +271,9 @@ internal sealed class StateLoop : IDisposable
     /// <summary>Raised when the cluster's language level has increased.</summary>
     public event Action<int>? LevelRaised;
 
+    /// <summary>Raised once, when the node has caught up with the other members after its start.</summary>
+    public event Action? Settled;
+
     /// <summary>Called with the stored language level before each record is appended. See <see cref="CellLog.RequireLevel"/>.</summary>
     public Action<int>? RequireLogLevel { get; set; }
 
@@ -647,6 +650,9 @@ internal sealed class StateLoop : IDisposable
             case LevelRaised raised:
                 Level = raised.Level;
                 LevelRaised?.Invoke(raised.Level);
+                break;
+            case NodeSettled:
+                Settled?.Invoke();
                 break;
             case AsideCovered:
                 QuarantinedDataReplicated?.Invoke();

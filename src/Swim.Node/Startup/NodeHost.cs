@@ -412,7 +412,7 @@ public sealed class NodeHost : IAsyncDisposable
         {
             Id = Id,
             Epoch = identity.Epoch,
-            Meta = meta,
+            Meta = meta.AsStarting(),
             ClusterId = clusterId,
             ClusterLevel = ClusterVersion.Minimum,
             Seeds = [.. _options.Seeds.Select(static seed => seed.ToString())],
@@ -456,6 +456,7 @@ public sealed class NodeHost : IAsyncDisposable
         _membership.Dropped += new DroppedMemberRemover(_state, _log, _stopping.Token).OnDropped;
         _state.Removed += _membership.OnRemovals;
         _state.LevelRaised += OnLevelRaised;
+        _state.Settled += _membership.AnnounceSettled;
         _state.MemberNoticeRaised += notice => _membership.Feed.Publish([notice], HostClock.Now.WallMs);
         _state.QuarantinedDataReplicated += () => QuarantinedLog.Delete(_disk);
         _watchdog = new Watchdog(_state, _membership, incidents, _log.Limits, _options.StallTimes, OnFatal) { Disk = _disk.Pending };

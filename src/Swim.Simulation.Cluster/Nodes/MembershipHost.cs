@@ -46,6 +46,7 @@ internal sealed class MembershipHost
         if (_stateSince == Epoch) world.Observers.OnLogQuarantined(setup.Index);
         var saved = ReadSetup();
         _hasData = saved.WasMember && _stateSince != Epoch;
+        saved = saved with { Meta = saved.Meta.AsStarting() };
         _core = new MembershipCore(saved, new SwimOptions(), new Prng(StableHash.Of(world.Seed, setup.Id.Value, processNumber)));
     }
 
@@ -86,6 +87,9 @@ internal sealed class MembershipHost
     {
         if (level > ClusterVersion.Minimum) RunCore((now, outbox) => _core.OnLevelRaised(now, level, outbox));
     }
+
+    /// <summary>Announces that this node is no longer starting.</summary>
+    public void AnnounceSettled() => RunCore((now, outbox) => _core.Announce(now, _core.Self.Meta with { IsStarting = false }, outbox));
 
     /// <summary>Announces that this node is leaving, so that it no longer owns any bucket.</summary>
     public void AnnounceLeaving() =>

@@ -33,6 +33,7 @@ internal sealed class SimProcess
         Membership.OnDropped = id => State.HandleCommand(new RemoveMemberCommand(id, Force: true), static _ => { });
         State.OnRemovals = Membership.OnRemovals;
         State.OnLevelRaised = Membership.OnLevelRaised;
+        State.OnSettled = Membership.AnnounceSettled;
         if (world.Discovery is not null && setup.Meta.IsEphemeral)
             State.Discovery = Membership.Discovery = new DiscoveryHost(setup, world, this);
     }

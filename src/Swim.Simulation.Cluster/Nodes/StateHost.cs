@@ -87,6 +87,9 @@ internal sealed class StateHost
     /// <summary>Called with the cluster's language level whenever it rises.</summary>
     public Action<int>? OnLevelRaised { get; set; }
 
+    /// <summary>Called once, when the node has caught up with the other members after its start.</summary>
+    public Action? OnSettled { get; set; }
+
     /// <summary>Can delay or veto acknowledgments. It is null without database discovery.</summary>
     public DiscoveryHost? Discovery { get; set; }
 
@@ -322,6 +325,9 @@ internal sealed class StateHost
                 break;
             case LevelRaised raised:
                 PostAcrossThreads(() => OnLevelRaised?.Invoke(raised.Level));
+                break;
+            case NodeSettled:
+                PostAcrossThreads(() => OnSettled?.Invoke());
                 break;
 
             // The other nodes have everything in the quarantined log, so it is no longer needed.

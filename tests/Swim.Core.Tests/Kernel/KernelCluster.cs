@@ -93,6 +93,9 @@ internal sealed partial class KernelCluster
     /// <summary>What each node last told its membership of the removed.</summary>
     public SortedDictionary<NodeId, IReadOnlyList<Removal>> Removed { get; } = [];
 
+    /// <summary>The nodes that were starting, and have asked to announce that they have settled.</summary>
+    public HashSet<int> Settled { get; } = [];
+
     /// <summary>What the nodes told their operators.</summary>
     public List<Notice> Notices { get; } = [];
 
@@ -388,6 +391,7 @@ internal sealed partial class KernelCluster
                 case AssignToWorker given: OnAssigned?.Invoke((int)node.Value, given); break;
                 case PingWorker ping: Say((int)node.Value, ping.Connection, new WorkerHeartbeat()); break;
                 case RemovalsChanged removals: Removed[node] = removals.Removals; break;
+                case NodeSettled: Settled.Add((int)node.Value); break;
                 case Notice notice: Notices.Add(notice); break;
                 case Answer answer: _answers.Add(answer.CommandId, answer.Reply); break;
                 case FollowClockStep or FollowClockDrift or TakeClockBack or JoinSlew: Follow(node, output); break;

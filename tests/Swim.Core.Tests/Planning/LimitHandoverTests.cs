@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swim.Core.Tests.Planning;
 
-/// <summary>The owner of a limit changes on three nodes. Only a node that keeps running has slots.</summary>
+/// <summary>The owner of a limit changes on three nodes, which two more can join. Only a node that keeps running has slots.</summary>
 [Trait("Speed", "Slow")]
 public sealed class LimitHandoverTests
 {
@@ -14,6 +14,7 @@ public sealed class LimitHandoverTests
     private const int PauseMsMax = 2_000;
     private const int LeaseMs = 10_000;
 
+    private readonly HashSet<int> _starting = [];
     private readonly ScheduledCluster _cluster;
     private readonly int _owner;
     private readonly int _other;
@@ -23,7 +24,9 @@ public sealed class LimitHandoverTests
     {
         _owner = new ScheduledCluster(3, 0).OwnerOf("db");
         (_other, _executor) = (1 + (_owner % 3), 1 + ((_owner + 1) % 3));
-        _cluster = new ScheduledCluster(3, 0, (node, meta) => meta with { Slots = node == _executor ? 4 : 0 }) { Door = _executor };
+        _cluster = new ScheduledCluster(
+            5, 0, (node, meta) => meta with { Slots = node == _executor ? 4 : 0, IsStarting = _starting.Contains(node) }, absent: 2)
+        { Door = _executor };
     }
 
     [Theory]
@@ -100,10 +103,10 @@ public sealed class LimitHandoverTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void After_a_crash_the_lease_applies_even_if_one_member_has_the_farewell(bool restarts)
+    public void After_a_crash_the_lease_applies_if_no_member_has_the_farewell(bool restarts)
     {
         StartBacklog(One, 1_000);
-        _cluster.Nodes.IsLost = (_, to, message) => message is LimitFarewell && to == new NodeId((ulong)_other);
+        _cluster.Nodes.IsLost = static (_, _, message) => message is LimitFarewell;
         _cluster.Nodes.Replicas[new((ulong)_owner)].HandOverLimits();
         _cluster.Pass(500);
         _cluster.Nodes.Kill(_owner);
@@ -114,6 +117,82 @@ public sealed class LimitHandoverTests
         Assert.Equal(starts, _cluster.Starts.Count);
         _cluster.Pass(PauseMsMax);
         Assert.True(_cluster.Starts.Count > starts);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_farewell_that_one_member_has_missed_costs_no_lease(bool successorHasIt)
+    {
+        StartBacklog(One, 1_000);
+        var owners = _cluster.Nodes.Replicas[new((ulong)_owner)].Placement!.ActingOwners(new LimitKey("default", "db", default).Bucket);
+        _cluster.Nodes.IsLost = (_, to, message) => message is LimitFarewell && to == owners[successorHasIt ? 2 : 1];
+        _cluster.Nodes.Replicas[new((ulong)_owner)].HandOverLimits();
+        _cluster.Pass(500);
+        _cluster.Nodes.Kill(_owner);
+        _cluster.Pass(5_000);
+        AssertGaps(1_000, 1_000 + PauseMsMax);
+    }
+
+    [Fact]
+    public void The_lease_applies_if_the_only_member_with_the_farewell_crashes()
+    {
+        RaiseLevel();
+        _cluster.Nodes.Join(4);
+        _cluster.Nodes.Join(5);
+        _cluster.Pass(LeaseMs);
+        var (stopping, witness) = (_owner, _other);
+        _cluster.Nodes.IsLost = (_, to, message) => message is LimitFarewell && to != new NodeId((ulong)witness);
+        _cluster.Nodes.Replicas[new((ulong)stopping)].HandOverLimits();
+        var key = KeyOwnedBy(_cluster, stopping);
+        _cluster.Pass(500);
+        _cluster.Nodes.Kill(stopping);
+        _cluster.Nodes.Kill(witness);
+        _cluster.Submit("a", 1, 0, $"'concurrency':'{key}'", planner: _executor);
+        _cluster.Pass(LeaseMs - 1_000);
+        Assert.Empty(_cluster.Starts);
+        _cluster.Pass(1_000 + PauseMsMax);
+        Assert.Single(_cluster.Starts);
+    }
+
+    [Theory]
+    [InlineData(One, 1_000)]
+    [InlineData(Rate, 0)]
+    public void A_restarted_owner_that_is_slow_gets_its_limit_back_when_it_has_settled(string limit, int ms)
+    {
+        StartBacklog(limit, ms);
+        Stop(_owner);
+        _cluster.Pass(1_300);
+        _starting.Add(_owner);
+        _cluster.Nodes.Reboot(_owner);
+        StartSlowly();
+        Assert.Equal(_owner, _cluster.OwnerOf("db"));
+        AssertGaps(1_000, 1_000 + PauseMsMax);
+    }
+
+    [Fact]
+    public void Two_slow_nodes_that_join_at_once_pause_no_limit()
+    {
+        var key = KeyOwnedBy(new ScheduledCluster(5, 0), 4);
+        for (var round = 0; round < 3; round++) StartBacklog($"'concurrency':'{key}'", 1_000, raisesLevel: round == 0);
+        _starting.UnionWith([4, 5]);
+        _cluster.Nodes.Join(4);
+        _cluster.Nodes.Join(5);
+        StartSlowly();
+        Assert.Equal(4, _cluster.OwnerOf(key));
+        AssertGaps(1_000, 1_000 + PauseMsMax);
+    }
+
+    [Fact]
+    public void A_stop_does_not_wait_for_a_starting_node_that_misses_the_farewell()
+    {
+        StartBacklog(One, 1_000);
+        _starting.Add(4);
+        _cluster.Nodes.IsLost = static (_, to, message) => message is LimitFarewell && to == new NodeId(4);
+        _cluster.Nodes.Join(4);
+        Stop(_owner);
+        _cluster.Pass(5_000);
+        AssertGaps(1_000, 1_000 + PauseMsMax);
     }
 
     [Fact]
@@ -186,9 +265,30 @@ public sealed class LimitHandoverTests
         _cluster.Pass(1_000);
     }
 
-    private void StartBacklog(string limit, int ms)
+    private static string KeyOwnedBy(ScheduledCluster cluster, int node) =>
+        Enumerable.Range(0, 100).Select(static number => $"db{number}").First(key => cluster.OwnerOf(key) == node);
+
+    // The starting nodes count as up, but exchange no messages for a while.
+    private void StartSlowly()
     {
-        RaiseLevel();
+        _cluster.Nodes.IsLost = (from, to, _) => from != to && (_starting.Contains((int)from.Value) || _starting.Contains((int)to.Value));
+        _cluster.Pass(6_000);
+        Assert.Empty(_cluster.Nodes.Settled);
+        _cluster.Nodes.IsLost = static (_, _, _) => false;
+        while (_starting.Count > 0)
+        {
+            _cluster.Nodes.RunUntil(() => _starting.Overlaps(_cluster.Nodes.Settled), 30_000);
+            Assert.True(_starting.Overlaps(_cluster.Nodes.Settled));
+            _starting.ExceptWith(_cluster.Nodes.Settled);
+            _cluster.Nodes.Announce();
+        }
+
+        _cluster.Pass(5_000);
+    }
+
+    private void StartBacklog(string limit, int ms, bool raisesLevel = true)
+    {
+        if (raisesLevel) RaiseLevel();
         for (var planner = 1; planner <= 3; planner++) _cluster.Submit("a", 20, ms, limit, planner: planner);
         _cluster.Pass(1_500);
     }

@@ -15,11 +15,11 @@ internal sealed class ScheduledCluster
 {
     private int _submissions;
 
-    public ScheduledCluster(int nodes, int slots, Func<int, MemberMeta, MemberMeta>? meta = null, int backlogMax = 500_000)
+    public ScheduledCluster(int nodes, int slots, Func<int, MemberMeta, MemberMeta>? meta = null, int backlogMax = 500_000, int absent = 0)
     {
         meta ??= static (_, usual) => usual;
         Nodes = new KernelCluster(
-            nodes, meta: (node, usual) => meta(node, usual with { Slots = slots }), backlogMax: backlogMax)
+            nodes, absent: absent, meta: (node, usual) => meta(node, usual with { Slots = slots }), backlogMax: backlogMax)
         { Tool = Note };
         // New owners of limits grant nothing for a lease.
         Nodes.RunFor(11_000);

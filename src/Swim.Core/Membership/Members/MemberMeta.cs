@@ -1,5 +1,6 @@
 using System.Text;
 using Swim.Core.Placement;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
@@ -81,6 +82,9 @@ internal sealed record MemberMeta(string Name, string Host, int GrpcPort, int Ht
     /// <summary>The member's broken gRPC links.</summary>
     internal LinkReport Links { get; init; } = LinkReport.None;
 
+    /// <summary>True from the member's start until it has settled. Meanwhile, the members that have settled own its limits.</summary>
+    internal bool IsStarting { get; init; }
+
     /// <summary>Additional fields from a member that runs a later release.</summary>
     internal UnknownFields Unknown { get; init; }
 
@@ -89,6 +93,13 @@ internal sealed record MemberMeta(string Name, string Host, int GrpcPort, int Ht
     /// <c>IsLeaving</c> and <c>StateSince</c>.
     /// </summary>
     public int BytesAtMost => RecordCodec.EncodeMeta(this with { IsDraining = true, IsLeaving = true, StateSince = ulong.MaxValue }).Length;
+
+    /// <summary>Returns this metadata with <see cref="IsStarting"/> set, if the member's level has that field and there is room.</summary>
+    internal MemberMeta AsStarting()
+    {
+        var meta = this with { IsStarting = true };
+        return Level >= ClusterVersion.V7 && meta.BytesAtMost <= BytesMax ? meta : this;
+    }
 
     /// <summary>Returns this metadata with as much of the report as fits in <see cref="BytesMax"/>.</summary>
     internal MemberMeta WithLinks(LinkReport report)

@@ -27,9 +27,9 @@ internal readonly record struct RecordView(NodeId Id, Standing Standing, ReadOnl
 /// A record is the MessagePack array <c>[id, epoch, incarnation, state, metadata]</c>. An update about a suspect can have <c>[reporter,
 /// …]</c> as a sixth field.
 /// <para>The metadata is a byte string that contains <c>[name, host, grpcPort, httpPort, udpPort, zone, slots, capabilities, draining,
-/// leaving, stateSince, tags, weight, versions, level, centreShare, ephemeral, holdsLevel, links, …]</c>. The last twelve of these may be
-/// missing, and a reader forwards further fields that it doesn't know. Wrapping the array in a byte string keeps untrusted nesting off the
-/// reader's stack. In a gossiped update, empty metadata stands for what the reader already knows for that epoch and incarnation.</para>
+/// leaving, stateSince, tags, weight, versions, level, centreShare, ephemeral, holdsLevel, links, starting, …]</c>. The last thirteen may
+/// be missing, and a reader forwards further fields that it doesn't know. Wrapping the array in a byte string keeps untrusted nesting off
+/// the reader's stack. In a gossiped update, empty metadata stands for what the reader already knows for that epoch and incarnation.</para>
 /// </remarks>
 internal static class RecordCodec
 {
@@ -51,7 +51,8 @@ internal static class RecordCodec
     private const int FieldsThroughCentreShare = 16;
     private const int FieldsThroughEphemeral = 17;
     private const int FieldsThroughHoldsLevel = 18;
-    private const int MetaFields = 19;
+    private const int FieldsThroughLinks = 19;
+    private const int MetaFields = 20;
 
     /// <summary>
     /// Encodes a record. Its metadata takes up the end of the result, from <paramref name="metaOffset"/> on.
@@ -123,7 +124,8 @@ internal static class RecordCodec
         if (fields >= FieldsThroughCentreShare) writer.Write(meta.CentreShare);
         if (fields >= FieldsThroughEphemeral) writer.Write(meta.IsEphemeral);
         if (fields >= FieldsThroughHoldsLevel) writer.Write(meta.HoldsLevel);
-        if (fields >= MetaFields) meta.Links.Write(ref writer);
+        if (fields >= FieldsThroughLinks) meta.Links.Write(ref writer);
+        if (fields >= MetaFields) writer.Write(meta.IsStarting);
         if (meta.Unknown.Count > 0) writer.WriteRaw(Convert.FromBase64String(meta.Unknown.Base64));
         writer.Flush();
         return buffer.WrittenSpan.ToArray();
@@ -133,7 +135,8 @@ internal static class RecordCodec
     // `PacketVersions.Unsaid` is the default for a node that announces no versions. `CentreShare` is the percentage of buckets that the
     // node asks to plan as an optional central scheduler.
     private static int CountFields(MemberMeta meta) =>
-        meta.Links != LinkReport.None || meta.Unknown.Count > 0 ? MetaFields
+        meta.IsStarting || meta.Unknown.Count > 0 ? MetaFields
+        : meta.Links != LinkReport.None ? FieldsThroughLinks
         : meta.HoldsLevel ? FieldsThroughHoldsLevel
         : meta.IsEphemeral ? FieldsThroughEphemeral
         : meta.CentreShare > 0 ? FieldsThroughCentreShare
@@ -205,7 +208,8 @@ internal static class RecordCodec
         if (fields >= FieldsThroughCentreShare) meta = meta with { CentreShare = reader.ReadInt32() };
         if (fields >= FieldsThroughEphemeral) meta = meta with { IsEphemeral = reader.ReadBoolean() };
         if (fields >= FieldsThroughHoldsLevel) meta = meta with { HoldsLevel = reader.ReadBoolean() };
-        if (fields >= MetaFields) meta = meta with { Links = LinkReport.Read(ref reader) };
+        if (fields >= FieldsThroughLinks) meta = meta with { Links = LinkReport.Read(ref reader) };
+        if (fields >= MetaFields) meta = meta with { IsStarting = reader.ReadBoolean() };
         return fields > MetaFields ? meta with { Unknown = ReadUnknownFields(ref reader, fields - MetaFields) } : meta;
     }
 

@@ -23,6 +23,7 @@ internal sealed class PlacementView
     private SortedSet<NodeId> _flapping = [];
     private SortedSet<NodeId> _withdrawn = [];
     private IReadOnlyDictionary<NodeId, BucketSet> _missingBucketsByMember = NoMissingBuckets;
+    private bool? _skipsStartingMembers;
 
     private PlacementView(NodeId self, MembersSnapshot members, BucketMap map, Connectivity? connectivity = null)
     {
@@ -302,6 +303,27 @@ internal sealed class PlacementView
 
     /// <summary>Returns the bucket's planner, or <c>NodeId.None</c>.</summary>
     public NodeId PlannerOf(int bucket) => ActingOwners(bucket) is [var first, ..] ? first : NodeId.None;
+
+    /// <summary>Returns true if the member has announced that it has started, but not yet that it has settled.</summary>
+    internal bool IsStarting(NodeId node) => Find(node)?.Meta.IsStarting == true;
+
+    /// <summary>
+    /// Returns the owner of the limits in the bucket, which is its planner. A planner that is starting may be slow or unable to grant
+    /// permits, so the member that would plan without it keeps the limits, unless no member has settled.
+    /// </summary>
+    internal NodeId LimitOwnerOf(int bucket)
+    {
+        var planner = PlannerOf(bucket);
+        if (!IsStarting(planner) || !SkipsStartingMembers) return planner;
+        var owner = ActingOwners(bucket).FirstOrDefault(MayOwnLimits, NodeId.None);
+        return owner != NodeId.None ? owner : Map.Next(Buckets.PositionOf(bucket), MayOwnLimits);
+    }
+
+    // This depends on the members' levels rather than the cluster's, which a new member doesn't know yet. All must choose the same owner.
+    private bool SkipsStartingMembers => _skipsStartingMembers ??=
+        Lowest?.Meta.Level >= ClusterVersion.V7 && Map.Next(0, MayOwnLimits) != NodeId.None;
+
+    private bool MayOwnLimits(NodeId node) => CanWrite(node) && !IsStarting(node);
 
     /// <summary>
     /// Gets the member, up or down, with the lowest language level, or null if no member is known. The cluster's level can't rise above it.

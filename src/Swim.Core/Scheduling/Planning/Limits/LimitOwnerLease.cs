@@ -26,7 +26,6 @@ internal sealed class LimitOwnerLease(TurnContext turn)
 
     // True if every other member has been shut down gracefully ever since this node started.
     private bool _hasBeenAlone = true;
-    private long _crashUntilTicks = long.MinValue;
     private long _startupUntilTicks = long.MinValue;
 
     /// <summary>The time until which this node may lack some planners' requests, because it has just started or stalled.</summary>
@@ -38,11 +37,10 @@ internal sealed class LimitOwnerLease(TurnContext turn)
     /// <summary>True once this node has sent its farewell. It then acts as the owner of no limit.</summary>
     public bool IsRetired { get; set; }
 
-    /// <summary>How much longer the permits of a node that went down without a farewell may be valid.</summary>
-    public TimeSpan CrashWait => Until(_crashUntilTicks);
+    public CrashTracker CrashTracker { get; } = new(turn);
 
     /// <summary>How much longer a crash from before this node's start may matter. An older node's report can rule that out.</summary>
-    public TimeSpan StartupWait => Until(_startupUntilTicks);
+    public TimeSpan StartupWait => _startupUntilTicks > turn.Now.Ticks ? -turn.Now.Since(_startupUntilTicks) : TimeSpan.Zero;
 
     /// <summary>
     /// Records the current time and members. Call it in every turn. Returns true if the owners of limits may have changed.
@@ -77,12 +75,16 @@ internal sealed class LimitOwnerLease(TurnContext turn)
     /// <summary>Returns the epoch of the node's latest process whose farewell has arrived, or null.</summary>
     public ulong? FarewellEpochOf(NodeId node) => _farewellEpochs.TryGetValue(node, out var epoch) ? epoch : null;
 
-    public void OnFarewell(NodeId node, ulong epoch) => _farewellEpochs[node] = epoch;
+    public void OnFarewell(NodeId node, LimitFarewell farewell)
+    {
+        _farewellEpochs[node] = farewell.Epoch;
+        CrashTracker.OnFarewell(node, farewell);
+    }
 
     /// <summary>Adds what another node knows about recent crashes.</summary>
     public void Learn(LimitCounts counts)
     {
-        _crashUntilTicks = Math.Max(_crashUntilTicks, turn.Now.After(counts.CrashWait));
+        CrashTracker.Learn(counts);
         _startupUntilTicks = Math.Min(_startupUntilTicks, turn.Now.After(counts.StartupWait));
     }
 
@@ -92,7 +94,7 @@ internal sealed class LimitOwnerLease(TurnContext turn)
     /// </summary>
     public void OnCountsComplete(ulong view)
     {
-        var knownTicks = Math.Max(_crashUntilTicks, _startupUntilTicks);
+        var knownTicks = Math.Max(CrashTracker.UntilTicks, _startupUntilTicks);
         for (var at = 0; at < _previousPlacements.Count; at++)
         {
             var entry = _previousPlacements[at];
@@ -108,12 +110,15 @@ internal sealed class LimitOwnerLease(TurnContext turn)
         _previousPlacements.Add((wasStalled ? null : previous, View, leaseEndTicks));
         if (wasStalled) RecoveryUntilTicks = leaseEndTicks;
         if (previous is null && turn.Placement.OtherHolders.Any()) _startupUntilTicks = leaseEndTicks;
-        if (previous?.LivePeers.Any(peer => HasCrashed(peer, previous.EpochOf(peer))) == true) _crashUntilTicks = leaseEndTicks;
+        CrashTracker.RemoveExpired();
+        foreach (var (peer, epoch) in previous?.LivePeers.Select(peer => (peer, previous.EpochOf(peer))) ?? [])
+        {
+            if (HasCrashed(peer, epoch)) CrashTracker.OnCrash(peer, epoch);
+        }
+
         foreach (var node in _farewellEpochs.Keys.Where(node => turn.Placement.Find(node) is null)) _farewellEpochs.Remove(node);
     }
 
     private bool HasCrashed(NodeId peer, ulong epoch) =>
         (turn.Placement.IsDown(peer) || turn.Placement.EpochOf(peer) != epoch) && FarewellEpochOf(peer) != epoch;
-
-    private TimeSpan Until(long ticks) => ticks > turn.Now.Ticks ? -turn.Now.Since(ticks) : TimeSpan.Zero;
 }

@@ -11,8 +11,8 @@ internal sealed record LimitKey(string Namespace, string Name, TimeSpan Period)
     /// <summary>The bucket that the limit's name hashes to.</summary>
     public int Bucket => Buckets.BucketOf(StableHash.Of(Name, StableHash.Of(Namespace)));
 
-    /// <summary>Returns the node that grants the limit's permits, which is the planner of its bucket.</summary>
-    public NodeId OwnerIn(PlacementView placement) => placement.PlannerOf(Bucket);
+    /// <summary>Returns the node that grants the limit's permits.</summary>
+    public NodeId OwnerIn(PlacementView placement) => placement.LimitOwnerOf(Bucket);
 }
 
 /// <summary>Identifies a request for a permit.</summary>

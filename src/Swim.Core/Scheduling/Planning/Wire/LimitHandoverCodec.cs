@@ -26,16 +26,28 @@ internal static class LimitHandoverCodec
         },
         static (ref from) => new(PermitForm.Read(ref from), SchedulingCodec.ReadPeriod(ref from), (int)from.ReadCount(Limit.CountMax)));
 
-    private static readonly WireForm<LimitCounts> CountsForm = new(
+    private static readonly WireForm<EndedProcess> ProcessForm = new(
         3,
+        static (ref to, process) =>
+        {
+            to.Write(process.Node.Value);
+            to.Write(process.Epoch);
+            to.Write(process.Left.Ticks);
+        },
+        static (ref from) => new(from.ReadNode(), from.ReadUInt64(), SchedulingCodec.ReadPeriod(ref from)));
+
+    private static readonly WireForm<LimitCounts> CountsForm = new(
+        4,
         static (ref to, counts) =>
         {
             CountedForm.WriteList(ref to, counts.Permits);
-            to.Write(counts.CrashWait.Ticks);
+            ProcessForm.WriteList(ref to, counts.Crashes);
+            ProcessForm.WriteList(ref to, counts.Farewells);
             to.Write(counts.StartupWait.Ticks);
         },
-        static (ref from) =>
-            new(from.ReadList(CountedForm.Read), SchedulingCodec.ReadPeriod(ref from), SchedulingCodec.ReadPeriod(ref from)));
+        static (ref from) => new(
+            from.ReadList(CountedForm.Read), from.ReadList(ProcessForm.Read), from.ReadList(ProcessForm.Read),
+            SchedulingCodec.ReadPeriod(ref from)));
 
     public static void AddTo(WireTable<MessageType, PeerMessage> table)
     {

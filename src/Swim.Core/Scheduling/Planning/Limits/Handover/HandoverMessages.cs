@@ -15,11 +15,16 @@ internal sealed record CountedPermit(IssuedPermit Permit, TimeSpan Left, int Rat
     public bool IsRateStart => RateMax > 0;
 }
 
+/// <summary>A process that has gone down or is about to, and how much longer that matters.</summary>
+internal readonly record struct EndedProcess(NodeId Node, ulong Epoch, TimeSpan Left);
+
 /// <summary>What a node knows about the use of limits.</summary>
 /// <param name="Permits">The permits that count.</param>
-/// <param name="CrashWait">How much longer the permits of a node that went down without a farewell may be valid.</param>
+/// <param name="Crashes">The processes that some node saw go down without a farewell, and whose permits may still be valid.</param>
+/// <param name="Farewells">The processes whose last counts are part of these.</param>
 /// <param name="StartupWait">How much longer a crash from before this node's start, which it can't know of, may matter.</param>
-internal sealed record LimitCounts(IReadOnlyList<CountedPermit> Permits, TimeSpan CrashWait, TimeSpan StartupWait);
+internal sealed record LimitCounts(
+    IReadOnlyList<CountedPermit> Permits, IReadOnlyList<EndedProcess> Crashes, IReadOnlyList<EndedProcess> Farewells, TimeSpan StartupWait);
 
 /// <summary>A new owner's request for the counts of the limits in its buckets.</summary>
 /// <param name="Round">Identifies the request. It changes with the sender's view of the cluster.</param>

@@ -12,6 +12,7 @@ namespace Swim.Core.Scheduling;
 /// </summary>
 /// <remarks>
 /// <list type="number">
+/// <item>A node that starts gains its limits only when it has settled (<c>PlacementView.LimitOwnerOf</c>).</item>
 /// <item>A node that has a request for a limit that it has recently gained sends <c>LimitCountsAsk</c> to every member that is up.</item>
 /// <item>A member replies with <c>LimitCountsTell</c> once it sees the same members as up, and owns none of that node's limits.</item>
 /// <item>The new owner counts all reported permits. When every member has replied, its wait ends (<c>LimitOwnerLease.OnCountsComplete</c>),
@@ -23,7 +24,7 @@ namespace Swim.Core.Scheduling;
 /// <list type="bullet">
 /// <item>Two nodes that both believe that they own a limit don't reply to each other, so neither shortens its wait.</item>
 /// <item>A reply counts only for the limits that the node has owned ever since its request. Each new view starts another round.</item>
-/// <item>A member that goes down before its farewell has arrived counts as crashed, whatever it has announced.</item>
+/// <item>A member that goes down counts as crashed, whatever it has announced, unless some member has its farewell.</item>
 /// <item>A report only adds to a count, and silence only leaves the wait at one lease. So any message may be lost, late or repeated.</item>
 /// </list>
 /// </remarks>
@@ -59,15 +60,20 @@ internal sealed class LimitHandover(TurnContext turn, CellStore store, LimitOwne
     private IEnumerable<NodeId> AwaitingFarewell =>
         turn.Placement.LivePeers.Where(peer => !_farewellAcks.Contains((peer, turn.Placement.EpochOf(peer))));
 
+    // A member that is starting may be slow to confirm. It owns no limit while another has settled, and can ask that one later.
+    private bool IsFarewellConfirmed => turn.Placement.LivePeers.All(turn.Placement.IsStarting)
+        ? !AwaitingFarewell.Any()
+        : AwaitingFarewell.All(turn.Placement.IsStarting);
+
     /// <summary>
     /// Makes this process give up its part in limits permanently, at the end of the next turn. Returns true if there is nothing more to
-    /// wait for, because all members that are up have its counts, or because they can't be sent.
+    /// wait for, because the members that need its counts have them, or because they can't be sent.
     /// </summary>
     public bool Stop()
     {
         _isStopping = true;
         if (turn.Placement is null || turn.Placement.HasLeft(turn.Self)) return true;
-        return turn.IsDiskFull || !IsActive || _isFarewellTooLarge || !AwaitingFarewell.Any();
+        return turn.IsDiskFull || !IsActive || _isFarewellTooLarge || IsFarewellConfirmed;
     }
 
     public void OnMessage(NodeId from, PeerMessage message)
@@ -111,7 +117,7 @@ internal sealed class LimitHandover(TurnContext turn, CellStore store, LimitOwne
     private void BeginRound()
     {
         var owned = new BucketSet();
-        foreach (var bucket in Enumerable.Range(0, Buckets.Count).Where(turn.Placement.Plans)) owned.Add(bucket);
+        foreach (var bucket in Enumerable.Range(0, Buckets.Count).Where(OwnsLimitsOf)) owned.Add(bucket);
         (_ask, _nextAskTicks) = (new LimitCountsAsk(RoundBase + Lease.View, HashLiveMembers(), owned), turn.Now.Ticks);
         foreach (var peer in _repliedViews.Keys.Where(turn.Placement.IsDown)) _repliedViews.Remove(peer);
         if (!turn.Placement.LivePeers.Any()) owner.OnCountsComplete(Lease.View);
@@ -119,7 +125,7 @@ internal sealed class LimitHandover(TurnContext turn, CellStore store, LimitOwne
 
     private void OnAsk(NodeId from, LimitCountsAsk ask)
     {
-        if (ask.Members != HashLiveMembers() || ask.Buckets.Members.Any(turn.Placement.Plans)) return;
+        if (ask.Members != HashLiveMembers() || ask.Buckets.Members.Any(OwnsLimitsOf)) return;
         if (_recentReplies.TryAdd((from, ask.Round), turn.Now.Ticks) && Report(ask.Buckets, owner.Counted) is { } counts)
             turn.Send(from, new LimitCountsTell(ask.Round, counts));
     }
@@ -169,8 +175,10 @@ internal sealed class LimitHandover(TurnContext turn, CellStore store, LimitOwne
             permits.Add(counted);
         }
 
-        return new LimitCounts(permits, Lease.CrashWait, Lease.StartupWait);
+        return new LimitCounts(permits, Lease.CrashTracker.Crashes, Lease.CrashTracker.Farewells, Lease.StartupWait);
     }
+
+    private bool OwnsLimitsOf(int bucket) => turn.Placement.LimitOwnerOf(bucket) == turn.Self;
 
     private ulong HashLiveMembers() => turn.Placement.LivePeers.Append(turn.Self)
         .Aggregate(0UL, (hash, member) => hash ^ StableHash.Of(member.Value, turn.Placement.EpochOf(member)));

@@ -64,7 +64,7 @@ internal sealed partial class LimitOwner
             .Concat(_inherited.All.Select(static entry => entry.Permit));
         OnEnded([.. known.Where(permit => permit.Planner == from && PermitTable.IsOfEpoch(permit.Id, farewell.Epoch))]);
         Inherit(from, farewell.Counts);
-        Lease.OnFarewell(from, farewell.Epoch);
+        Lease.OnFarewell(from, farewell);
     }
 
     /// <summary>Removes permits and requests that are no longer in use. A start under a rate limit keeps counting.</summary>
