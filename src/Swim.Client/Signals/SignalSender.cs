@@ -28,7 +28,7 @@ internal sealed class SignalSender(FailoverCaller caller, SwimClientOptions opti
         {
             return await (waitsForReply ? call.AskAsync(cancel) : call.SendAsync(cancel)).ConfigureAwait(false);
         }
-        catch (SwimException deleted) when (deleted.Status == StatusCode.NotFound)
+        catch (SwimException deleted) when (deleted.Status == StatusCode.NotFound || CallFailure.NeedsMemberThatIsDown(deleted))
         {
             // An earlier try may have delivered the signal before the run was deleted. The caller must then not send it to another run.
             deleted.MayHaveArrived = call.WasRepeated;

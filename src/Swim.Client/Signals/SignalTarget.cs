@@ -68,9 +68,10 @@ internal sealed class SignalTarget(SwimClient client, string @namespace, Func<Ca
             {
                 return await SendToAsync(last).ConfigureAwait(false);
             }
-            catch (SwimException deleted) when (deleted.Status == StatusCode.NotFound)
+            catch (SwimException deleted) when (deleted.Status == StatusCode.NotFound || CallFailure.NeedsMemberThatIsDown(deleted))
             {
-                // Other senders have advanced the chain, and the remembered run has been purged since.
+                // Other senders have advanced the chain, and the remembered run has been purged since. While a member is down, the cluster
+                // can only say that no running node has that run.
                 _lastRun = null;
                 if (deleted.MayHaveArrived) throw;
             }

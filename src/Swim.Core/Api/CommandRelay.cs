@@ -130,7 +130,7 @@ internal sealed class CommandRelay(TurnContext turn, CellStore store, NotFoundPo
             var timeout = turn.Settings.CommandTimeout + relay.Command.ServiceTime + relay.Command.TransferTime;
             if (relay.PauseSearch is { } search) ContinuePauseSearch(relay, search);
             else if (turn.Now.Since(relay.StartTicks) >= timeout)
-                Finish(relay, (relay.Command.IsRead ? relay.PendingNotFound : null) ?? Unreachable);
+                Finish(relay, relay is { Command.IsRead: true, PendingNotFound: not null } ? notFoundPolicy.Conclude(relay) : Unreachable);
             else if (relay is { PendingNotFound: not null, HasNext: false }) FinishNotFoundIfDue(relay);
             else if (turn.Now.Since(relay.SentTicks) >= ReplyTimeout(relay) || AwaitsDownOwner(relay)) SendToNextOwner(relay);
         }
@@ -258,7 +258,7 @@ internal sealed class CommandRelay(TurnContext turn, CellStore store, NotFoundPo
     private void FinishNotFoundIfDue(RelayedCommand relay)
     {
         var isLate = relay.Command.IsRead && turn.Now.Since(relay.SentTicks) >= ReplyTimeout(relay);
-        if (HaveAllAnswered(relay) || isLate) Finish(relay, relay.PendingNotFound!);
+        if (HaveAllAnswered(relay) || isLate) Finish(relay, notFoundPolicy.Conclude(relay));
     }
 
     // Returns true if this node still stores the workflow although it is no longer an owner. The workflow then certainly exists.

@@ -8,7 +8,8 @@ namespace Swim.Core.Api;
 /// Decides when enough owners have replied "not found" for <c>CommandRelay</c> to report that something doesn't exist. Normally that takes
 /// a majority of the bucket's home owners (the owners that the ring assigns). Lookups of keys and schedules can do without some owners that
 /// are down, so that a cluster of two can answer during a deployment. To repair with a node means to copy the writes that are missing here
-/// from it. A node that reaches no majority of the members never tells a client "not found". See docs/internals/state.md.
+/// from it. A node that reaches no majority of the members never tells a client "not found", and no node denies a workflow ID while a
+/// member may have accepted that workflow alone. See docs/internals/state.md.
 /// </summary>
 internal sealed class NotFoundPolicy(TurnContext turn, RepairedPeerTracker repairedPeers)
 {
@@ -44,6 +45,24 @@ internal sealed class NotFoundPolicy(TurnContext turn, RepairedPeerTracker repai
             : notFound;
     }
 
+    /// <summary>
+    /// Returns the reply for a client once all owners have been asked. That is <c>PendingNotFound</c>, unless it denies a workflow ID that
+    /// some member may have accepted alone. Any member can do that, because a node that is cut off stands in for the owners.
+    /// </summary>
+    public Refused Conclude(RelayedCommand relay)
+    {
+        var (notFound, placement) = (relay.PendingNotFound!, turn.Placement);
+        if (notFound.Code is not ("NOT_FOUND" or "PARENT_NOT_FOUND") || relay.Command is SignalCommand { IsForSuccessor: true })
+            return notFound;
+        var unheard = placement.OtherHolders.Where(member => !relay.NotFoundBy.Contains(member)).ToList();
+        if (unheard.FindAll(MayHaveWorkedAlone) is [var down, ..]) return OwnerDownRejection(down);
+        var mayHaveIt = unheard.Intersect(relay.Owners.Concat(repairedPeers.Unrepaired)).Where(member => !placement.IsDown(member));
+        return mayHaveIt.ToList() is [var slow, ..] ? SlowMemberRejection(slow) : notFound;
+
+        bool MayHaveWorkedAlone(NodeId member) =>
+            placement.IsDown(member) && !placement.IsReplaced(member) && !repairedPeers.HasStoppedInStep(member);
+    }
+
     // Returns true if "not found" may be reported without this owner, because little can be missed. In a cluster of two, this node must
     // have repaired with the other member (its partner), which may still be accepting work unless it was stopped. Otherwise this node must
     // have repaired since its startup, and the owner must have been stopped or replaced.
@@ -57,6 +76,10 @@ internal sealed class NotFoundPolicy(TurnContext turn, RepairedPeerTracker repai
 
     private bool AreAllMissingMembersReplaced() =>
         turn.Placement.OtherHolders.Where(turn.Placement.IsDown).ToList() is [_, ..] down && down.TrueForAll(turn.Placement.IsReplaced);
+
+    private Refused SlowMemberRejection(NodeId member) => new(
+        RefusalReason.Unavailable, "NO_REPLICA_REACHABLE",
+        $"Member {turn.Placement.NameOf(member)} may have it, but hasn't answered or has only just returned. Try again.");
 
     private Refused OwnerDownRejection(NodeId owner)
     {

@@ -33,6 +33,12 @@ internal sealed record SignalCommand(string Namespace, WorkflowId Id, string Nam
     /// </summary>
     internal bool MaySkipRuns { get; init; }
 
+    /// <summary>
+    /// True if an earlier run has named this run as its successor. A quorum has then stored it, so it was deleted if most owners lack it.
+    /// Only the forwarding node needs this, so it isn't sent to the owners.
+    /// </summary>
+    internal bool IsForSuccessor { get; init; }
+
     /// <summary>True if the application chose the event ID, so that later runs of the workflow must remember it.</summary>
     internal bool HasCustomId { get; init; }
 

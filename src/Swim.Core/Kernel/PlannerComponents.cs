@@ -48,7 +48,7 @@ internal sealed class PlannerComponents : IPlannerState
 
         // Control flow, keys and workflow methods.
         var flow = new ControlFlowPlanner(turn, store, writes, replans, outcomes, Holds);
-        Keys = new KeyArbiter(turn, store, writes, Holds);
+        Keys = new KeyArbiter(turn, store, writes, Holds, replicator.RepairedPeers);
         JobKeys = new JobKeyEnforcer(store, writes, replans);
         var keyPlanner = new KeyPlanner(turn, store, writes, Keys, replans, advance: cells => _planner!.Advance(cells));
         _winnerChanges = new WinnerChangeHandler(turn, store, writes, Claims, Majority);

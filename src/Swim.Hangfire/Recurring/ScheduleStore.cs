@@ -115,7 +115,7 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed, Han
             Error = schedule.Problem.Length > 0 ? schedule.Problem : null,
         };
         if (schedule.LastRunId.Length == 0) return entry;
-        var run = cluster.Client.GetAsync(schedule.LastRunId).BlockOrNull();
+        var run = Reachable.Find(() => cluster.Client.GetAsync(schedule.LastRunId).BlockOrNull());
         return entry with
         {
             LastExecution = StoredJob.TimeOf(schedule.LastRunUnixMs),

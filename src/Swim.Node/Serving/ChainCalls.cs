@@ -75,7 +75,7 @@ internal sealed class ChainCalls(IApiNode node, CoreCalls core)
                 !(callerFollows && signal.MaySkipRuns) && runs < RunsMax && ApiErrors.SuccessorOf(finished) is { } successor)
             {
                 previous = signal.Id;
-                signal = signal with { Id = successor, MaySkipRuns = signal.MaySkipRuns || runs >= RunsCheckedMax };
+                signal = signal with { Id = successor, IsForSuccessor = true, MaySkipRuns = signal.MaySkipRuns || runs >= RunsCheckedMax };
             }
             catch (RpcException deleted) when (deleted.StatusCode == StatusCode.NotFound && previous is not null && !signal.MaySkipRuns)
             {

@@ -263,18 +263,36 @@ public sealed class MinorityKeyTests
     }
 
     [Theory]
-    [InlineData("a", "b")]
-    [InlineData("b", "a")]
-    public void A_key_that_a_node_has_confirmed_just_before_its_crash_runs_no_second_job(string confirmed, string rival)
+    [InlineData("a", "b", false, 0)]
+    [InlineData("b", "a", false, 0)]
+    [InlineData("a", "b", true, 0)]
+    [InlineData("b", "a", true, 0)]
+    [InlineData("a", "b", false, 400)]
+    [InlineData("b", "a", false, 400)]
+    [InlineData("a", "b", false, 60_000)]
+    [InlineData("b", "a", false, 60_000)]
+    public void A_key_that_a_node_has_confirmed_just_before_it_went_down_runs_no_second_job(
+        string confirmed, string rival, bool isGraceful, int behindMs)
     {
         Start(3);
         var owners = Owners;
         var (first, second, third) = (owners[0], owners[1], owners[2]);
+        _cluster.SetClocks(TimeSpan.FromMilliseconds(behindMs), first, second);
+        if (behindMs > 0) _cluster.RunFor(30_000);
 
         // The third owner hears of the first proposal too late, and nobody hears of the choice.
-        _cluster.IsLost = (from, to, message) => (int)to.Value == third || ((int)from.Value == first && CarriesChoice(message));
+        _cluster.IsLost = (from, to, message) => ((int)to.Value == third && message is not (ClockAsk or ClockTell))
+            || ((int)from.Value == first && CarriesChoice(message));
         Assert.False(Submit(first, Job(confirmed)).IsKeyUnconfirmed);
-        _cluster.Kill(first);
+        if (isGraceful) _cluster.Stop(first);
+        else _cluster.Kill(first);
+        if (behindMs > 0)
+        {
+            _cluster.RunFor(500);
+            _cluster.SetClocks(TimeSpan.FromMilliseconds(behindMs), third);
+            _cluster.RunFor(20_000);
+        }
+
         _cluster.Give(second, third, new Forward(1, Job(rival)));
         _cluster.IsLost = static (_, _, _) => false;
         _cluster.RunFor(180_000);
@@ -286,6 +304,59 @@ public sealed class MinorityKeyTests
 
         static bool CarriesChoice(PeerMessage message) => PeerBatch.PartsOf(message).OfType<PushCells>()
             .Any(static push => push.Frames.Any(static frame => frame.Cells.Any(static cell => cell.Key.Kind == CellKind.KeyHeld)));
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void Owners_that_have_shut_down_are_awaited_by_a_node_that_has_missed_their_work(bool isOwner)
+    {
+        Start(5);
+        var owners = Owners;
+        var asked = isOwner ? owners[2] : Enumerable.Range(1, 5).Except(owners).First();
+        _cluster.Cut(asked);
+        _cluster.RunFor(2_000);
+        Assert.False(Submit(owners[0], Job("confirmed")).IsKeyUnconfirmed);
+        _cluster.RunFor(1_000);
+        _cluster.IsLost = static (from, to, _) => from != to;
+        foreach (var owner in owners.Where(owner => owner != asked)) _cluster.Stop(owner);
+        _cluster.IsLost = static (_, _, _) => false;
+        Heal();
+
+        Assert.True(Submit(asked, Job("rival")).IsKeyUnconfirmed);
+        _cluster.RunFor(60_000);
+
+        Assert.Equal(["confirmed"], _started);
+    }
+
+    [Fact]
+    public void The_last_owner_decides_keys_after_the_others_have_shut_down()
+    {
+        Start(3);
+        _cluster.Stop(2);
+        _cluster.Stop(3);
+        _cluster.RunFor(2_000);
+
+        Submit(1, Job("a"));
+        _cluster.RunFor(1_000);
+
+        Assert.Equal(["a"], _started);
+    }
+
+    [Theory]
+    [InlineData(KeyPolicy.Once)]
+    [InlineData(KeyPolicy.SkipWhileOpen)]
+    [InlineData(KeyPolicy.SkipUntilStarted)]
+    [InlineData(KeyPolicy.Replace)]
+    internal void A_cancellation_by_key_on_the_majority_stops_the_job_that_the_minority_holds(KeyPolicy policy)
+    {
+        Start(3, cut: [1]);
+        var held = Submit(1, Job("held", policy)).Id;
+        _cluster.RunFor(1_000);
+
+        Assert.IsType<Operated>(_cluster.Ask(2, new CancelKeyCommand("default", Key, NewCall())));
+        Heal();
+
+        Assert.Empty(_started);
+        Assert.Equal((WorkflowState.Cancelled, null), OutcomeOf(held));
     }
 
     [Fact]

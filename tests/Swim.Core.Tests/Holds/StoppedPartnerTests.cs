@@ -158,6 +158,27 @@ public sealed class StoppedPartnerTests
     }
 
     [Fact]
+    public void An_old_copy_of_the_log_is_void_once_the_partner_is_heard_from_whatever_the_member_list_says()
+    {
+        RaiseLevel();
+        Stop(2);
+        var records = _cluster.LogOf(1).Count;
+        _draining.Remove(2);
+        _cluster.Revive(2);
+        _cluster.RunFor(3_000);
+        Stop(1);
+        Stop(2);
+        _cluster.SetLogBack(1, records);
+
+        _draining.Remove(1);
+        _cluster.Reboot(1);
+        _cluster.Give(2, 1, new ClockAsk(0));
+        _cluster.RunFor(3_000);
+
+        Assert.False(ActsAlone(1));
+    }
+
+    [Fact]
     public void Below_level_7_a_restart_ends_the_permission()
     {
         Stop(2);

@@ -17,6 +17,9 @@ internal sealed class RepairedPeerTracker(TurnContext turn)
     private readonly SortedDictionary<NodeId, (ulong Epoch, ulong Ring)> _lastRepairByPeer = [];
     private readonly SortedSet<NodeId> _repairedSinceRemoval = [];
 
+    // The members that have started, or have been unreachable without a graceful shutdown, since this node last repaired with them.
+    private readonly HashSet<NodeId> _outOfStep = [];
+
     // The time when `AwaitsPartner` gives up. It is null before the first placement, and in the past if no peer was up then.
     private long? _partnerDeadlineTicks;
 
@@ -56,6 +59,12 @@ internal sealed class RepairedPeerTracker(TurnContext turn)
         && turn.Placement.WasStopped(peer, repair.Epoch);
 
     /// <summary>
+    /// Returns true if the peer has shut down gracefully, and this node has no sign that it missed any of the peer's work. Unlike
+    /// <see cref="IsStoppedAndRepaired"/>, this includes a peer that had already stopped when this node first knew of it.
+    /// </summary>
+    public bool HasStoppedInStep(NodeId peer) => HasStopped(peer) && !_outOfStep.Contains(peer);
+
+    /// <summary>
     /// Returns true if a member that is down can be removed without <c>--force</c>. That requires a live majority, or a partner that has
     /// shut down gracefully and whose data is here.
     /// </summary>
@@ -73,6 +82,7 @@ internal sealed class RepairedPeerTracker(TurnContext turn)
     {
         _lastRepairByPeer[peer] = (turn.Placement.EpochOf(peer), ring);
         _repairedSinceRemoval.Add(peer);
+        if (!turn.Placement.IsDown(peer)) _outOfStep.Remove(peer);
         HasAny = true;
     }
 
@@ -80,7 +90,7 @@ internal sealed class RepairedPeerTracker(TurnContext turn)
     /// Handles a change of the members. The peers that have <paramref name="returned"/> may bring new work, so earlier repairs with them
     /// are outdated.
     /// </summary>
-    public void OnPlacement(PlacementView? previous, IEnumerable<NodeId> returned)
+    public void OnPlacement(PlacementView? previous, List<NodeId> returned)
     {
         var hasRemoval = previous?.OtherHolders.Any(member => previous.IsDown(member) && turn.Placement.HasLeft(member)) == true;
         if (hasRemoval) _repairedSinceRemoval.Clear();
@@ -89,5 +99,13 @@ internal sealed class RepairedPeerTracker(TurnContext turn)
         foreach (var peer in returned.Where(HasRepairedWith)) _lastRepairByPeer[peer] = default;
         foreach (var peer in _lastRepairByPeer.Keys.Where(peer => turn.Placement.Find(peer) is null).ToList())
             _lastRepairByPeer.Remove(peer);
+        _outOfStep.RemoveWhere(peer => turn.Placement.Find(peer) is null);
+        _outOfStep.UnionWith(returned.Concat(turn.Placement.OtherHolders.Where(peer => MayHaveWorkedUnseen(peer, previous))));
     }
+
+    private bool HasStopped(NodeId peer) => turn.Placement.WasStopped(peer, turn.Placement.EpochOf(peer));
+
+    private bool MayHaveWorkedUnseen(NodeId peer, PlacementView? previous) => previous?.Find(peer) is { } earlier
+        ? earlier.Epoch != turn.Placement.EpochOf(peer) || (turn.Placement.IsDown(peer) && !HasStopped(peer))
+        : !HasStopped(peer);
 }

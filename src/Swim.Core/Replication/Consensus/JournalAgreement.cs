@@ -106,11 +106,12 @@ internal sealed class JournalAgreement
     }
 
     /// <summary>
-    /// Handles a consensus message or the start of a peer's repair, and ignores any other message. A peer that opens a repair is up again,
-    /// unless it sent the message while it was shutting down.
+    /// Handles a consensus message or the start of a peer's repair, and notes the sender of any other message. A peer that opens a repair
+    /// is up again, unless it sent the message while it was shutting down.
     /// </summary>
     public void OnMessage(NodeId from, PeerMessage message)
     {
+        _quorums.OnHeardFrom(from);
         if (message is TermAsks asks) _voter.OnVoteRequests(from, asks);
         else if (message is TermVotes votes) Proposer.OnVotes(from, votes);
         else if (message is RepairOpen { IsOfDrainingPartner: false }) _quorums.OnRepairOpened(from);

@@ -18,7 +18,8 @@ namespace Swim.Core.Replication;
 /// <item>The permission is stored in the log (<see cref="VoterRoll.StoppedPartner"/>), and outlasts this node's drain, crash and restart.
 /// The partner can't take advantage of those, because it needs a repair with this node to become a candidate.</item>
 /// <item>The node gives the permission up when its partner opens that repair. The response waits until the log has that change.</item>
-/// <item>A log that is damaged, or older than the partner's latest start, may lack that change. Its permission is void.</item>
+/// <item>A log that is damaged, or older than the partner's latest start, may lack that change. Its permission is void. So is the
+/// permission of an earlier process once the partner is heard from, because the log may be an old copy.</item>
 /// </list>
 /// </remarks>
 internal sealed class QuorumPolicy(
@@ -28,6 +29,9 @@ internal sealed class QuorumPolicy(
     // reason to act alone since.
     private NodeId? _repairedPartner;
     private bool _hasStarted;
+
+    // True if this process has stored the permission, as opposed to finding it in the log.
+    private bool _hasEarnedPermission;
 
     private bool MayActAlone => HasSeenPartnerStop || MayUseStoredPermission;
 
@@ -84,12 +88,22 @@ internal sealed class QuorumPolicy(
         if (peer == store.VoterRoll.StoppedPartner?.Id) GiveUpPermission();
     }
 
+    /// <summary>
+    /// Gives up a permission from the log if the partner turns out to be running. The member list may not show that, for example if the
+    /// link is broken, or if the partner has called off its shutdown and so has kept its epoch.
+    /// </summary>
+    public void OnHeardFrom(NodeId peer)
+    {
+        if (!_hasEarnedPermission && peer == store.VoterRoll.StoppedPartner?.Id) GiveUpPermission();
+    }
+
     // With one owner for each bucket, a partner that is cut off while it drains still commits in its own buckets.
     private void StorePermission()
     {
         if (!HasSeenPartnerStop || HasStoredPermission || !catchUp.IsDone || turn.Placement.Map.Replicas == 1) return;
         if (!store.System.Level.IsActive(ClusterVersion.V7)) return;
         var partner = _repairedPartner!.Value;
+        _hasEarnedPermission = true;
         store.SetVoterRoll(store.VoterRoll with { StoppedPartner = (partner, turn.Placement.EpochOf(partner)) });
     }
 

@@ -11,10 +11,12 @@ namespace Swim.Core.Scheduling;
 /// </summary>
 internal sealed class AbsenceTracker(TurnContext turn, CellStore store)
 {
-    // A workflow's timestamp may come from a clock that is ahead of this node's.
-    private const long ClockMarginMs = 5_000;
+    // A key is confirmed only after another owner has accepted the workflow, which it does at most `AcceptAheadMs` before the workflow's
+    // timestamp, however wrong the clock that issued it. That owner's clock and this node's are each within `MaxOffsetMs` of the cluster's
+    // time. The rest allows for errors in measuring those offsets.
+    private const long ClockMarginMs = HybridLogicalClock.AcceptAheadMs + (2 * ClockMonitor.MaxOffsetMs) + 3_500;
 
-    private readonly Dictionary<NodeId, long> _absentSinceMs = [];
+    private readonly Dictionary<NodeId, Now> _absentSince = [];
     private PlacementView? _placement;
     private HlcTimestamp? _minoritySince;
 
@@ -30,18 +32,18 @@ internal sealed class AbsenceTracker(TurnContext turn, CellStore store)
         if (!isInMinority && _minoritySince.HasValue) EndedMinorities++;
         _minoritySince = isInMinority ? _minoritySince ?? store.Clock.Last : null;
         var absent = isInMinority ? [] : turn.Placement.OtherHolders.Where(member => !turn.Placement.CanWrite(member)).ToHashSet();
-        foreach (var member in _absentSinceMs.Keys.Except(absent).ToList()) _absentSinceMs.Remove(member);
-        foreach (var member in absent) _absentSinceMs.TryAdd(member, turn.Now.WallMs);
+        foreach (var member in _absentSince.Keys.Except(absent).ToList()) _absentSince.Remove(member);
+        foreach (var member in absent) _absentSince.TryAdd(member, turn.Now);
     }
-
-    /// <summary>Returns true if the member has shut down gracefully, and has therefore passed on what it had decided.</summary>
-    public bool HasStopped(NodeId member) => turn.Placement.WasStopped(member, turn.Placement.EpochOf(member));
 
     /// <summary>Returns true if the member has been absent since before the workflow was submitted, and so can't know it.</summary>
     public bool HasMissed(NodeId member, WorkflowCells workflow) =>
-        _absentSinceMs.TryGetValue(member, out var sinceMs) && sinceMs + ClockMarginMs <= workflow.Created.PhysicalMs;
+        _absentSince.TryGetValue(member, out var since) && LatestWallMsOf(since) + ClockMarginMs <= workflow.Created.PhysicalMs;
 
     /// <summary>Returns true if this node is in a minority, and has accepted the workflow since it found that.</summary>
     public bool WasAcceptedInMinority(WorkflowCells cells) =>
         cells.Find(CellKind.Definition, default) is { } definition && definition.Node == turn.Self && definition.Timestamp > _minoritySince;
+
+    // This node's clock may have been behind at that moment, and corrected since.
+    private long LatestWallMsOf(Now past) => Math.Max(past.WallMs, turn.Now.WallMs - (long)turn.Now.Since(past.Ticks).TotalMilliseconds);
 }

@@ -28,7 +28,8 @@ internal enum KeyProgress
 /// already have chosen one. A node in a minority never chooses. Any other node does without an absent member only if that member can't have
 /// made a choice that is unknown here, or after <c>DecideAloneAfter</c>. Its choice is then recorded and reported as unconfirmed.
 /// </remarks>
-internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter writes, HeldDecisions holds)
+internal sealed class KeyArbiter(
+    TurnContext turn, CellStore store, RunWriter writes, HeldDecisions holds, RepairedPeerTracker repairedPeers)
 {
     /// <summary>How often to try again while a decision depends on repairs, on time or on a majority, which wake no workflow.</summary>
     public const long PollMs = 2_000;
@@ -79,7 +80,7 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
         if (decision is null) return Give(lowest, isConfirmed: false);
         if (!decision.HasPassed)
         {
-            if (MayDoWithoutQuorum(decision)) return Give(lowest, isConfirmed: false);
+            if (MayDoWithoutQuorum(decision, lowest)) return Give(lowest, isConfirmed: false);
             return MayPass(decision) ? KeyProgress.Checking : KeyProgress.Postponed;
         }
 
@@ -105,7 +106,8 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
         _nextSweepTicks = turn.Now.After(TimeSpan.FromMilliseconds(PollMs));
         foreach (var decision in holds.Pending.Where(static decision => decision.Kind == DecisionKind.Key).ToList())
         {
-            if (store.Find(decision.Subject.Workflow) is { IsKeyUndecided: true } && MayDoWithoutQuorum(decision)) holds.Wake(decision);
+            if (store.Find(decision.Subject.Workflow) is { IsKeyUndecided: true } lowest && MayDoWithoutQuorum(decision, lowest))
+                holds.Wake(decision);
         }
     }
 
@@ -151,9 +153,9 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
     private IEnumerable<NodeId> UnsettledMembers(HeldDecision decision) => turn.Placement.OtherHolders.Where(member =>
         IsHomeOwner(decision, member) ? !decision.Check.IsConfirmedBy(member) : !holds.Checker.HasSettledEarlierRings(member));
 
-    // It does no harm if the member has chosen the lowest proposal too.
-    private bool CannotHaveChosen(NodeId member, WorkflowCells lowest) =>
-        Absences.HasStopped(member) || lowest.Rivals.All(rival => Absences.HasMissed(member, rival));
+    // It does no harm if the member has chosen the lowest proposal too. A graceful shutdown proves nothing, because a draining member still
+    // chooses, and can be killed before it has pushed its choice.
+    private bool CannotHaveChosen(NodeId member, WorkflowCells lowest) => lowest.Rivals.All(rival => Absences.HasMissed(member, rival));
 
     private void Settle(HeldDecision decision, NodeId member)
     {
@@ -169,15 +171,19 @@ internal sealed class KeyArbiter(TurnContext turn, CellStore store, RunWriter wr
     }
 
     // The caller has a majority of the members. Most of one bucket's owners can still be absent, or unable to catch up without an absent
-    // member. Unless those have shut down gracefully, they may be the only ones to know that the key is taken.
-    private bool MayDoWithoutQuorum(HeldDecision decision)
+    // member. They may be the only ones to know that the key is taken, unless they have shut down gracefully and have sent this node their
+    // proposals until then. They send those only to home owners.
+    private bool MayDoWithoutQuorum(HeldDecision decision, WorkflowCells lowest)
     {
         if (decision.HasPassed) return false;
         if (turn.Settings.DecideAloneAfter is not null && holds.TryRelease(decision)) return true;
         var placement = turn.Placement;
         var owners = placement.Map.HomeOwners(decision.Check.Bucket).ToArray();
-        return 2 * owners.Count(Absences.HasStopped) >= owners.Length
-            || (holds.Checker.IsBlocked(decision.Check) && placement.OtherHolders.Where(placement.IsDown).All(Absences.HasStopped));
+        if (!IsHomeOwner(decision, turn.Self)) return false;
+        return 2 * owners.Count(HidesNoChoice) >= owners.Length
+            || (holds.Checker.IsBlocked(decision.Check) && placement.OtherHolders.Where(placement.IsDown).All(HidesNoChoice));
+
+        bool HidesNoChoice(NodeId member) => repairedPeers.HasStoppedInStep(member) && CannotHaveChosen(member, lowest);
     }
 
     private KeyProgress Give(WorkflowCells holder, bool isConfirmed)
