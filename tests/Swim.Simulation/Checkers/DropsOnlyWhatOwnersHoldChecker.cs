@@ -94,8 +94,8 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
     private bool Holds(Dictionary<CellKey, Cell>? log, Cell cell) =>
         log?.ContainsKey(new CellKey(cell.Key.Workflow, CellKind.Tombstone, default)) == true
         || OnlyLastVersionStaysChecker.IsOverwritten(cell, log?.GetValueOrDefault(new(cell.Key.Workflow, CellKind.Schedule, default)))
-        || DroppedAttempts.Covers(
-            log?.GetValueOrDefault(new(cell.Key.Workflow, CellKind.DroppedAttempts, DroppedAttempts.SubkeyFor(cell.Key))), cell.Key)
+        || new[] { DroppedAttempts.SubkeyFor(cell.Key), DroppedAttempts.RoundsSubkeyOf(cell.Key.Subkey.A) }.Any(
+            subkey => DroppedAttempts.Covers(log?.GetValueOrDefault(new(cell.Key.Workflow, CellKind.DroppedAttempts, subkey)), cell.Key))
         || IsOfEarlierUse(cell, log) || log?.GetValueOrDefault(cell.Key)?.CompareTo(cell) >= 0;
 
     // The tombstone of a workflow gives way to a later use of its key.

@@ -15,6 +15,9 @@ internal sealed class RunWriter(TurnContext turn, CellStore store) : CellWriter(
 {
     public AcceptedWorkGate AcceptedWork => field ??= new(Turn, Store, Memory);
 
+    /// <summary>True once every member can handle dropped attempts and rounds.</summary>
+    public bool MayDropAttempts => Store.System.Level.IsActive(ClusterVersion.V7);
+
     /// <summary>Writes a task's status, and notifies the host.</summary>
     public Dot WriteStatus(WorkflowId workflow, int task, HlcTimestamp timestamp, TaskStatus status)
     {

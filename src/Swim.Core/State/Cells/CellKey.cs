@@ -323,7 +323,8 @@ internal enum CellKind : byte
 
     /// <summary>
     /// A max register that replaces the cells of a task's older attempts with their counts. The subkey is (task, generation). It sorts
-    /// after the status, so that repair never delivers it while the status still names one of those attempts.
+    /// after the status, so that repair never delivers it while the status still names one of those attempts. With the subkey
+    /// (task, 0, 1), it replaces the older rounds of <c>until</c>.
     /// </summary>
     DroppedAttempts = 0x99,
 }

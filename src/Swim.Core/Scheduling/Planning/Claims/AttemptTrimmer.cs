@@ -1,11 +1,11 @@
-using Swim.Core.Primitives;
 using Swim.Core.State;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Scheduling;
 
 /// <summary>
 /// Keeps a task's memory from growing with its attempts. The first attempt and the latest few stay whole, and the others are reduced to
-/// the counts in a <see cref="DroppedAttempts"/> cell.
+/// the counts in a <see cref="DroppedAttempts"/> cell. The rounds of <c>until</c> are dropped in the same way.
 /// </summary>
 internal static class AttemptTrimmer
 {
@@ -19,11 +19,11 @@ internal static class AttemptTrimmer
     /// Drops the attempts that a new claim has made too old. Call it in the claim's log record, so that no replica learns that an attempt
     /// was dropped while its status still names that attempt.
     /// </summary>
-    public static void OnClaimed(CellStore store, RunWriter writes, NextAttempt claimed)
+    public static void OnClaimed(RunWriter writes, NextAttempt claimed)
     {
         var (cells, task, generation, number) = claimed;
         var last = number - LatestKept;
-        if (last < DroppedAttempts.First || !store.System.Level.IsActive(ClusterVersion.V7)) return;
+        if (last < DroppedAttempts.First || !writes.MayDropAttempts) return;
         var before = DroppedAttempts.Of(cells, task.Index, generation);
         var ends = cells.EndsOf(task.Index, generation).Where(ended => ended.Attempt > before.Last).ToList();
 
@@ -41,7 +41,25 @@ internal static class AttemptTrimmer
             Preemptions = before.Preemptions + dropped.Count(LossPolicy.IsPreemption),
             Crashes = [.. before.Crashes.Concat(crashes).TakeLast(DroppedAttempts.CrashesMax)],
         };
-        writes.Write(DroppedAttempts.KeyOf(cells.Id, task.Index, generation), after.Encode());
+        Write(writes, cells, task, DroppedAttempts.KeyOf(cells.Id, task.Index, generation).Subkey, after);
+    }
+
+    /// <summary>Drops the rounds that a new round has made too old. Call it in the log record of that round's first status.</summary>
+    public static void OnRoundStarted(RunWriter writes, WorkflowCells cells, TaskDefinition task, int generation)
+    {
+        var last = generation + 1 - LatestKept;
+        if (last >= DroppedAttempts.First && writes.MayDropAttempts)
+            Write(writes, cells, task, DroppedAttempts.RoundsSubkeyOf((ulong)task.Index), new DroppedAttempts(last));
+    }
+
+    private static void Write(RunWriter writes, WorkflowCells cells, TaskDefinition task, Subkey key, DroppedAttempts dropped)
+    {
+        writes.Write(new CellKey(cells.Id, CellKind.DroppedAttempts, key), dropped.Encode());
+
+        // A child's claim proposals are stored in the top-level workflow, so they need a cell there that covers them.
+        if (!task.AtMostOnce || cells is not { Lineage: not null, Root: { } root } || !root.MayHave(CellKind.ClaimProposal)) return;
+        var proposalsKey = key with { A = ClaimProposalCell.IdentityOf(cells, task.Index) };
+        writes.Write(new CellKey(root.Id, CellKind.DroppedAttempts, proposalsKey), new DroppedAttempts(dropped.Last).Encode());
     }
 
     private static int LastBeforeGap(IEnumerable<int> endedAttempts, int lastDropped, int last)

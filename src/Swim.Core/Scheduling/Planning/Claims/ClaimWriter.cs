@@ -40,7 +40,7 @@ internal sealed class ClaimWriter(TurnContext turn, CellStore store, RunWriter w
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
         writes.WriteInputs(attempt, slot.Source.Executor, inputs);
         _effects.OnClaimed(cells, attempt, inputs);
-        AttemptTrimmer.OnClaimed(store, writes, next);
+        AttemptTrimmer.OnClaimed(writes, next);
         if (slot.Home is { } home && home != slot.Source.Executor)
             RecordSteal(cells, task, attempt, slot.Source.Executor, home);
         var claim = claims.Track(attempt, status);

@@ -68,5 +68,6 @@ internal sealed class UntilLoop(TurnContext turn, RunWriter writes, TaskOutcomeW
         var detail = TaskStatusDetail.Empty with { RetryAtUnixMs = turn.Now.WallMs + (long)task.Flow.Every.TotalMilliseconds };
         writes.WriteStatus(
             cells.Id, task.Index, timestamp, new TaskStatus(round.Generation + 1, TaskState.RetryWait, 0, timestamp, turn.Self, detail));
+        AttemptTrimmer.OnRoundStarted(writes, cells, task, round.Generation + 1);
     }
 }

@@ -47,8 +47,11 @@ internal static class ClaimProposalCell
         }
     }
 
-    // A manual retry can start a new child with the same idempotency keys. That child has another round, or as an undo another number.
-    private static ulong IdentityOf(WorkflowCells cells, int task)
+    /// <summary>Returns the first part of the subkeys of a task's proposals.</summary>
+    /// <remarks>
+    /// A manual retry can start a new child with the same idempotency keys. That child has another round, or as an undo another number.
+    /// </remarks>
+    public static ulong IdentityOf(WorkflowCells cells, int task)
     {
         if (cells.Lineage is null) return (ulong)task;
         var identity = TaskKeys.Of(cells, task, generation: 0);

@@ -8,8 +8,14 @@ namespace Swim.Core.State;
 /// attempts from the second up to <paramref name="Last"/>. Every replica removes the covered cells, and ignores any that arrive later.
 /// </summary>
 /// <remarks>
+/// <para>
 /// Whether a cell is covered depends only on its key, and the cell with the highest <paramref name="Last"/> wins a merge. Replicas that
 /// have received the same cells, in any order, therefore keep the same ones.
+/// </para>
+/// <para>
+/// The cell at <see cref="RoundsSubkeyOf"/> covers whole generations instead, for the rounds of <c>until</c>. It numbers them from 1, like
+/// attempts, and has no counts. It also covers their own cells of this kind, and everything that those cover.
+/// </para>
 /// </remarks>
 /// <param name="Last">The number of the last attempt that was dropped.</param>
 internal sealed record DroppedAttempts(int Last)
@@ -24,10 +30,6 @@ internal sealed record DroppedAttempts(int Last)
 
     /// <summary>The value for a generation of which nothing has been dropped.</summary>
     public static readonly DroppedAttempts None = new(First - 1);
-
-    /// <summary>The kinds of cell that are dropped. Their subkeys begin with the task, and with the generation and attempt.</summary>
-    public static ReadOnlySpan<CellKind> Kinds =>
-        [CellKind.LogPage, CellKind.AttemptEnd, CellKind.Inputs, CellKind.OutputTail, CellKind.Stolen];
 
     public int Count => Last - First + 1;
 
@@ -44,6 +46,17 @@ internal sealed record DroppedAttempts(int Last)
     /// <summary>The latest losses that the task may have caused, oldest first.</summary>
     public IReadOnlyList<CrashLoss> Crashes { get; init; } = [];
 
+    // The kinds of cell that are dropped with an attempt. Their subkeys begin with the task, and with the generation and attempt.
+    private static ReadOnlySpan<CellKind> AttemptKinds =>
+        [CellKind.LogPage, CellKind.AttemptEnd, CellKind.Inputs, CellKind.OutputTail, CellKind.Stolen, CellKind.ClaimProposal];
+
+    // The further kinds that are dropped with a round.
+    private static ReadOnlySpan<CellKind> RoundKinds => [CellKind.AttemptPassed, CellKind.TaskCheckpoint, CellKind.DroppedAttempts];
+
+    public static Subkey RoundsSubkeyOf(ulong task) => new(task, 0, 1);
+
+    public static bool IsForRounds(Subkey key) => key == RoundsSubkeyOf(key.A);
+
     public static CellKey KeyOf(WorkflowId workflow, int task, int generation) =>
         new(workflow, CellKind.DroppedAttempts, new Subkey((ulong)task, (ulong)generation));
 
@@ -53,13 +66,22 @@ internal sealed record DroppedAttempts(int Last)
     /// <summary>Decodes a validated cell.</summary>
     public static DroppedAttempts Of(Cell cell) => cell.GetDecoded(static stored => CellPayloads.Read(stored, Read));
 
-    /// <summary>Returns true if a cell with this key belongs to an attempt that the workflow has dropped.</summary>
-    public static bool Covers(WorkflowCells? cells, in CellKey key) =>
-        cells is not null && cells.MayHave(CellKind.DroppedAttempts) && Covers(cells.Find(CellKind.DroppedAttempts, SubkeyFor(key)), key);
+    /// <summary>Returns true if a cell with this key belongs to an attempt or round that the workflow has dropped.</summary>
+    public static bool Covers(WorkflowCells? cells, in CellKey key) => cells is not null && cells.MayHave(CellKind.DroppedAttempts)
+        && (Covers(cells.Find(CellKind.DroppedAttempts, SubkeyFor(key)), key)
+            || Covers(cells.Find(CellKind.DroppedAttempts, RoundsSubkeyOf(key.Subkey.A)), key));
 
-    /// <summary>Returns true if <paramref name="dropped"/>, the cell at <see cref="SubkeyFor"/>, covers the key.</summary>
-    public static bool Covers(Cell? dropped, in CellKey key) =>
-        dropped is not null && IsDroppable(key.Kind) && Of(dropped).Contains((int)(uint)key.Subkey.B);
+    /// <summary>
+    /// Returns true if <paramref name="dropped"/>, the cell at <see cref="SubkeyFor"/> or <see cref="RoundsSubkeyOf"/>, covers the key.
+    /// </summary>
+    public static bool Covers(Cell? dropped, in CellKey key)
+    {
+        if (dropped is null) return false;
+        var isOfAttempt = Includes(AttemptKinds, key.Kind);
+        if (!IsForRounds(dropped.Key.Subkey)) return isOfAttempt && Of(dropped).Contains((int)(uint)key.Subkey.B);
+        var generation = key.Kind is CellKind.TaskCheckpoint or CellKind.DroppedAttempts ? key.Subkey.B : key.Subkey.B >> 32;
+        return (isOfAttempt || Includes(RoundKinds, key.Kind)) && generation < int.MaxValue && Of(dropped).Contains((int)generation + 1);
+    }
 
     /// <summary>Returns the subkey of the cell that could cover a cell of an attempt.</summary>
     public static Subkey SubkeyFor(in CellKey key) => new(key.Subkey.A, key.Subkey.B >> 32);
@@ -67,19 +89,19 @@ internal sealed record DroppedAttempts(int Last)
     /// <summary>Returns the stored cells that a newly merged cell of this kind covers.</summary>
     public static List<Cell> FindCovered(WorkflowCells cells, Cell dropped)
     {
-        var (task, generation, last) = (dropped.Key.Subkey.A, dropped.Key.Subkey.B << 32, (uint)Of(dropped).Last);
+        var (task, generation, isForRounds) = (dropped.Key.Subkey.A, dropped.Key.Subkey.B, IsForRounds(dropped.Key.Subkey));
         var covered = new List<Cell>();
-        foreach (var kind in Kinds)
+        foreach (var kind in (CellKind[])[.. AttemptKinds, .. RoundKinds])
         {
-            covered.AddRange(
-                cells.CellsFrom(kind, new Subkey(task, generation | First)).TakeWhile(cell => cell.Key.Subkey.B <= (generation | last)));
+            covered.AddRange(cells.CellsFrom(kind, new Subkey(task, generation << 32))
+                .TakeWhile(cell => isForRounds || cell.Key.Subkey.B >> 32 == generation).Where(cell => Covers(dropped, cell.Key)));
         }
 
         return covered;
     }
 
-    /// <summary>Returns true if the subkey has only a task and a generation. No other could be found again.</summary>
-    public static bool IsValidKey(Subkey key) => key is { B: <= int.MaxValue, C: 0 };
+    /// <summary>Returns true if the subkey names a task, and a generation or its rounds. No other could be found again.</summary>
+    public static bool IsValidKey(Subkey key) => key is { B: <= int.MaxValue, C: 0 } || IsForRounds(key);
 
     public static DroppedAttempts Read(ref MessagePackReader reader)
     {
@@ -109,11 +131,11 @@ internal sealed record DroppedAttempts(int Last)
         writer.WriteList(dropped.Crashes, CrashLoss.Write);
     });
 
-    private static bool IsDroppable(CellKind kind)
+    private static bool Includes(ReadOnlySpan<CellKind> kinds, CellKind kind)
     {
-        foreach (var droppable in Kinds)
+        foreach (var included in kinds)
         {
-            if (kind == droppable) return true;
+            if (kind == included) return true;
         }
 
         return false;

@@ -97,6 +97,7 @@ internal readonly struct CellHistory(WorkflowCells cells, Cell cell)
         CellKind.Inputs when RunPayloads.Inputs(cell) is var inputs =>
             OfAttempt(HistoryKind.Decided, DescribeInputs(inputs)) with { Executor = inputs.Executor },
         CellKind.ConditionFalse => NewEntry(HistoryKind.Skipped, $"'when' is false: {cells.Definition!.Tasks[Task].Flow.When}"),
+        CellKind.DroppedAttempts when DroppedAttempts.IsForRounds(cell.Key.Subkey) => OfDroppedRounds(DroppedAttempts.Of(cell).Last - 1),
         CellKind.DroppedAttempts => OfDropped(DroppedAttempts.Of(cell)),
         _ => OfReopening(cell.Key.Subkey),
     };
@@ -109,6 +110,13 @@ internal readonly struct CellHistory(WorkflowCells cells, Cell cell)
         var summary = string.Join(", ", counts.Where(static one => one.Count > 0).Select(static one => $"{one.Count} {one.Word}"));
         var text = $"the errors and logs of {attempts}{(summary.Length > 0 ? $" ({summary})" : "")}";
         return NewEntry(HistoryKind.Dropped, text) with { Generation = (int)cell.Key.Subkey.B };
+    }
+
+    private HistoryEntry OfDroppedRounds(int lastGeneration)
+    {
+        var last = Generations.RoundOf(cells, Task, lastGeneration);
+        var rounds = last <= DroppedAttempts.First ? $"round {last}" : $"rounds {DroppedAttempts.First} to {last}";
+        return NewEntry(HistoryKind.Dropped, $"the errors and logs of {rounds}") with { Generation = lastGeneration };
     }
 
     private HistoryEntry OfDecision(StoredDecision stored) =>

@@ -120,8 +120,16 @@ internal sealed class ExclusiveGuard(TurnContext turn, RunWriter writes, HeldDec
     private Right CheckProposals(NextAttempt next)
     {
         var own = ClaimProposalCell.KeyOf(next, turn.Self);
-        var proposals = next.Cells.Root!.CellsFrom(CellKind.ClaimProposal, own with { C = 0 })
-            .TakeWhile(cell => cell.Key.Subkey.B == own.B).ToList();
+        var root = next.Cells.Root!;
+
+        // Proposals are dropped only after later claims. Either those were made in another child, or this task's status is yet to arrive.
+        if (DroppedAttempts.Covers(root, new CellKey(root.Id, CellKind.ClaimProposal, own)))
+        {
+            var kept = root.CellsFrom(CellKind.ClaimProposal, new Subkey(own.A));
+            return kept.Any(proposal => WasClaimedInOtherChild(next, proposal)) ? Right.Taken : Right.Checking;
+        }
+
+        var proposals = root.CellsFrom(CellKind.ClaimProposal, own with { C = 0 }).TakeWhile(cell => cell.Key.Subkey.B == own.B).ToList();
         if (proposals.Exists(proposal => WasClaimedInOtherChild(next, proposal))) return Right.Taken;
         if (proposals.MaxBy(static cell => (cell.Timestamp, cell.Key.Subkey.C))?.Key.Subkey != own) return Right.NotProposed;
         var facts = proposals.Aggregate(own.B, static (hash, cell) => StableHash.Of(hash, cell.Timestamp.Value, cell.Key.Subkey.C));
