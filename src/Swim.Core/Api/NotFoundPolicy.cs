@@ -1,6 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
 
 namespace Swim.Core.Api;
 
@@ -52,8 +53,7 @@ internal sealed class NotFoundPolicy(TurnContext turn, RepairedPeerTracker repai
     public Refused Conclude(RelayedCommand relay)
     {
         var (notFound, placement) = (relay.PendingNotFound!, turn.Placement);
-        if (notFound.Code is not ("NOT_FOUND" or "PARENT_NOT_FOUND") || relay.Command is SignalCommand { IsForSuccessor: true })
-            return notFound;
+        if (!DeniesId(relay.Command, notFound)) return notFound;
         var unheard = placement.OtherHolders.Where(member => !relay.NotFoundBy.Contains(member)).ToList();
         if (unheard.FindAll(MayHaveWorkedAlone) is [var down, ..]) return OwnerDownRejection(down);
         var mayHaveIt = unheard.Intersect(relay.Owners.Concat(repairedPeers.Unrepaired)).Where(member => !placement.IsDown(member));
@@ -62,6 +62,14 @@ internal sealed class NotFoundPolicy(TurnContext turn, RepairedPeerTracker repai
         bool MayHaveWorkedAlone(NodeId member) =>
             placement.IsDown(member) && !placement.IsReplaced(member) && !repairedPeers.HasStoppedInStep(member);
     }
+
+    // The ID of a Hangfire job is a key, and a node in a minority runs such a job like any other without a user's key.
+    private static bool DeniesId(Command command, Refused notFound) => command switch
+    {
+        FindCommand find => find.Key.StartsWith(KeyArbiter.HangfireJobPrefix, StringComparison.Ordinal),
+        SignalCommand { IsForSuccessor: true } => false,
+        _ => notFound.Code is "NOT_FOUND" or "PARENT_NOT_FOUND",
+    };
 
     // Returns true if "not found" may be reported without this owner, because little can be missed. In a cluster of two, this node must
     // have repaired with the other member (its partner), which may still be accepting work unless it was stopped. Otherwise this node must

@@ -38,7 +38,8 @@ public sealed class HeldWorkTests
         var notice = Assert.Single(_cluster.Notices.OfType<WorkHeld>());
         Assert.Equal((1, id), (notice.Decisions, notice.Workflow));
         var expected = $"Waits for a quorum before {action}. Down or cut off: n2.*, n3.* Bring n2.* back.*'swim remove .*DecideAloneAfter";
-        Assert.All([task.Text, Health.Report, notice.Reason], text => Assert.Matches(expected, text));
+        Assert.All([task.Text, notice.Reason], text => Assert.Matches(expected, text));
+        Assert.Matches($"reaches only 1 of 3 members.*DecideAloneAfter.*Held decisions: 1, such as one of workflow {id}", Health.Report);
 
         _cluster.Heal();
         _cluster.RunFor(20_000);

@@ -306,8 +306,8 @@ public sealed class MinorityKeyTests
             .Any(static push => push.Frames.Any(static frame => frame.Cells.Any(static cell => cell.Key.Kind == CellKind.KeyHeld)));
     }
 
-    [Theory, InlineData(false), InlineData(true)]
-    public void Owners_that_have_shut_down_are_awaited_by_a_node_that_has_missed_their_work(bool isOwner)
+    [Theory, InlineData(false, false), InlineData(true, false), InlineData(true, true)]
+    public void Owners_that_have_shut_down_are_awaited_by_a_node_that_has_missed_their_work(bool isOwner, bool hasRestarted)
     {
         Start(5);
         var owners = Owners;
@@ -319,6 +319,7 @@ public sealed class MinorityKeyTests
         _cluster.IsLost = static (from, to, _) => from != to;
         foreach (var owner in owners.Where(owner => owner != asked)) _cluster.Stop(owner);
         _cluster.IsLost = static (_, _, _) => false;
+        if (hasRestarted) _cluster.Reboot(asked);
         Heal();
 
         Assert.True(Submit(asked, Job("rival")).IsKeyUnconfirmed);

@@ -120,6 +120,20 @@ public sealed class LookupAfterPartitionTests
         Assert.Equal("COLLECTED", Assert.IsType<Refused>(cluster.Ask(2, Get)).Code);
     }
 
+    [Fact]
+    public void The_ID_of_a_Hangfire_job_is_not_denied_while_a_member_is_down()
+    {
+        var cluster = Started(3);
+        cluster.CatchUp();
+        var find = new FindCommand("default", "hf/42");
+        Assert.Equal("KEY_NOT_FOUND", Assert.IsType<Refused>(cluster.Ask(1, find)).Code);
+
+        cluster.Kill(3);
+        cluster.RunFor(3_000);
+
+        Assert.Equal("NO_REPLICA_REACHABLE", Assert.IsType<Refused>(cluster.Ask(1, find)).Code);
+    }
+
     private static void AcceptAlone(KernelCluster cluster, int node)
     {
         cluster.Cut(node);

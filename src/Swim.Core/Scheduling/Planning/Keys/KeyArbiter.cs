@@ -37,8 +37,11 @@ internal sealed class KeyArbiter(
     /// <summary>Begins the key of a workflow that is the lease of a lock on a Hangfire recurring job.</summary>
     public const string LockPrefix = "hf-lock/";
 
+    /// <summary>Begins the key of a Hangfire job, which continues with the job's ID.</summary>
+    public const string HangfireJobPrefix = "hf/";
+
     // Swim generates the keys with these prefixes, and all submissions with such a key stand for the same work.
-    private static readonly string[] GeneratedPrefixes = ["hf/", LockPrefix, "schedule/"];
+    private static readonly string[] GeneratedPrefixes = [HangfireJobPrefix, LockPrefix, "schedule/"];
 
     private long _nextSweepTicks = long.MinValue;
 
@@ -180,10 +183,13 @@ internal sealed class KeyArbiter(
         var placement = turn.Placement;
         var owners = placement.Map.HomeOwners(decision.Check.Bucket).ToArray();
         if (!IsHomeOwner(decision, turn.Self)) return false;
+        var isLast = placement.OtherHolders.All(repairedPeers.HasStoppedInStep);
         return 2 * owners.Count(HidesNoChoice) >= owners.Length
             || (holds.Checker.IsBlocked(decision.Check) && placement.OtherHolders.Where(placement.IsDown).All(HidesNoChoice));
 
-        bool HidesNoChoice(NodeId member) => repairedPeers.HasStoppedInStep(member) && CannotHaveChosen(member, lowest);
+        // A node that has started since a member stopped can't tell what it has missed. It decides only if no other node runs.
+        bool HidesNoChoice(NodeId member) => repairedPeers.HasStoppedInStep(member) && (isLast || repairedPeers.HasCopiedWorkOf(member))
+            && CannotHaveChosen(member, lowest);
     }
 
     private KeyProgress Give(WorkflowCells holder, bool isConfirmed)
