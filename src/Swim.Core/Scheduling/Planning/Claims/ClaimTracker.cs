@@ -13,6 +13,9 @@ namespace Swim.Core.Scheduling;
 internal sealed class ClaimTracker(
     TurnContext turn, CellStore store, RunWriter writes, SlotOfferTable offers, DeadlineQueue timers, TermGuard termGuard)
 {
+    // How many probe intervals the news of a node's start may take.
+    private const int GossipProbesMax = 2;
+
     private readonly Dictionary<AttemptId, TrackedClaim> _claims = [];
     private readonly Dictionary<(WorkflowId Workflow, int Task), AttemptId> _attemptByTask = [];
 
@@ -83,7 +86,7 @@ internal sealed class ClaimTracker(
     /// </summary>
     public bool IsLost(TrackedClaim claim)
     {
-        if (MayReconnectElsewhere(claim)) return false;
+        if (MayReconnectElsewhere(claim) || IsAheadOfMemberList(claim)) return false;
 
         // A probe is a repeated dispatch or stop request. The unanswered probes measure how long the executor has been silent.
         return IsExecutorGone(claim) || (claim.MayRunAgain && turn.Placement.IsDown(claim.Executor))
@@ -100,6 +103,11 @@ internal sealed class ClaimTracker(
     /// </summary>
     public bool IsFromBeforeRestore(TrackedClaim claim) =>
         turn.Placement.Find(claim.Executor) is null && store.System.Removals.Find(claim.Executor)?.Epoch >= claim.ExecutorEpoch;
+
+    // Another planner's claim can arrive before the news that its executor has joined or restarted. What the member list says is then about
+    // an earlier process.
+    private bool IsAheadOfMemberList(TrackedClaim claim) => claim.UnansweredProbes < GossipProbesMax
+        && claim.ExecutorEpoch > turn.Placement.EpochOf(claim.Executor) && !IsFromBeforeRestore(claim);
 
     // Whatever has happened to its node, a worker has until the end of its lease to reconnect to another node.
     private bool MayReconnectElsewhere(TrackedClaim claim) =>
