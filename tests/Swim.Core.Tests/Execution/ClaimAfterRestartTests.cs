@@ -16,14 +16,20 @@ public sealed class ClaimAfterRestartTests
         cluster.RunFor(1_000);
         var owners = cluster.Replicas.Values.First().Placement!.ActingOwners(Buckets.BucketOf(job.Id.Place))
             .Select(static owner => (int)owner.Value).ToArray();
-        var (planner, third) = (owners[0], owners[2]);
-        cluster.Stop(planner);
+        var (planner, standIn, third) = (owners[0], owners[1], owners[2]);
+        cluster.SetDraining(standIn, true);
+        cluster.SetDraining(third, true);
+        cluster.Kill(planner);
         cluster.RunFor(2_000);
         cluster.Reboot(planner, toldTo: [planner, third]);
         cluster.RunFor(2_000);
 
+        // The stand-in would claim the task itself if it got the job before the claim.
+        cluster.IsLost = (_, to, _) => (int)to.Value == standIn;
         Assert.IsType<Submitted>(cluster.Ask(planner, job));
-        cluster.RunFor(1_000);
+        cluster.RunUntil(() => cluster.Started > 0, 1_000);
+        cluster.IsLost = static (_, _, _) => false;
+        cluster.RunFor(2_500);
         cluster.Heal();
         cluster.RunFor(20_000);
 
