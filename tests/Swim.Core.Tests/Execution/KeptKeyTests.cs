@@ -10,6 +10,8 @@ public sealed class KeptKeyTests
 {
     private const string Keyed = ""","concurrency":"books","timeout_ms":2000""";
 
+    private const string Retried = ""","timeout_ms":2000,"retry":{"max_attempts":3} """;
+
     private readonly WorkerKernel _node = new() { SameId = "w" };
 
     [Fact]
@@ -82,10 +84,63 @@ public sealed class KeptKeyTests
         Assert.Equal("TIMEOUT", TaskOf(first).Failure?.Code);
     }
 
-    private AssignToWorker Begin(string fields)
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("", true)]
+    [InlineData(""","concurrency":"books" """, false)]
+    public void A_retry_waits_for_the_handler_that_has_timed_out_and_its_success_counts(string limit, bool hasFailed)
+    {
+        var first = Begin(Retried + limit, tasks: 1);
+        _node.Pass(120_000);
+        Assert.Equal("TIMEOUT", Assert.Single(_node.Cancelled).Reason);
+        Assert.Empty(_node.Assigned);
+
+        _node.End(first, hasFailed);
+        _node.Pass(1_900);
+
+        Assert.Equal((hasFailed ? 1 : 0, !hasFailed), (_node.Assigned.Count, TaskOf(first).State == TaskState.Succeeded));
+    }
+
+    [Fact]
+    public void A_handler_that_never_returns_fails_its_task_without_a_retry()
+    {
+        var first = Begin(Retried, tasks: 1);
+        _node.Pass(620_000);
+
+        Assert.Empty(_node.Assigned);
+        Assert.Equal((TaskState.Failed, "TIMEOUT"), (TaskOf(first).State, TaskOf(first).Failure!.Code));
+        Assert.EndsWith("still running 10 minutes later, so it isn't retried.", TaskOf(first).Failure!.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_timed_out_attempt_is_retried_when_its_worker_is_lost()
+    {
+        var first = Begin(Retried, tasks: 1);
+        _node.Pass(60_000);
+        _node.Say(first.Connection, new WorkerGone());
+        _node.SameId = "other";
+        _node.Connect();
+        _node.Pass(13_000);
+
+        Assert.Equal(2, Assert.Single(_node.Assigned).Dispatch.Attempt.Attempt);
+    }
+
+    [Fact]
+    public void A_cancellation_does_not_wait_for_the_handler_that_has_timed_out()
+    {
+        var first = Begin(Retried, tasks: 1);
+        _node.Pass(60_000);
+        _node.Ask(new CancelCommand("default", first.Dispatch.Attempt.Workflow));
+        _node.Pass(2_000);
+
+        Assert.Empty(_node.Assigned);
+        Assert.True(TaskOf(first).State is TaskState.Cancelled or TaskState.Failed);
+    }
+
+    private AssignToWorker Begin(string fields, int tasks = 2)
     {
         _node.Connect(slots: 2);
-        _node.Ask(_node.Submission(tasks: 2, fields: fields));
+        _node.Ask(_node.Submission(tasks, fields: fields));
         _node.Pass(1_000);
         return _node.Assigned.Dequeue();
     }

@@ -16,8 +16,8 @@ internal static class WorkerTiming
     public static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The grace period that replaces <c>StopGrace</c> for an attempt with a concurrency key, because reporting an outcome lets the next
-    /// task with that key start. It is limited so that a handler that never returns can't keep the key forever.
+    /// The grace period that replaces <c>StopGrace</c> if reporting an outcome would let a retry, or the next task with the attempt's
+    /// concurrency key, start. It is limited so that a handler that never returns can't keep its key and slot forever.
     /// </summary>
     public static readonly TimeSpan KeyGrace = TimeSpan.FromMinutes(10);
 

@@ -81,8 +81,20 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
     /// </summary>
     public bool AcceptsLateSuccess { get; private set; }
 
+    /// <summary>
+    /// False if the attempt is known to be its task's last, or is a workflow method's decision, which has no effects. That isn't known of
+    /// an attempt that a worker has brought from another node.
+    /// </summary>
+    public bool MayBeRetried { get; set; } = true;
+
+    /// <summary>
+    /// True if the attempt has timed out, and reporting that could start a retry beside its handler. A hung worker isn't waited for,
+    /// because the node kills it once it has no attempts.
+    /// </summary>
+    public bool DelaysRetry => MayBeRetried && !Worker.IsHung && StopOutcome is (AttemptOutcomeKind.Failed, { Retryable: true });
+
     /// <summary>Returns true while the worker must keep the attempt, because its compensation depends on what the handler does.</summary>
-    public bool WaitsForHandler(Now now) => IsLateResultWanted && ExpectsLateResult && now.Since(_stoppedTicks) < WorkerTiming.KeyGrace;
+    public bool WaitsForHandler(Now now) => IsLateResultWanted && ExpectsLateResult && !IsGivenUp(now);
 
     /// <summary>Returns the time since the attempt was assigned. The wall clock measures only the time spent on other nodes.</summary>
     public TimeSpan DurationAt(Now now) =>
@@ -122,6 +134,9 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
     /// <summary>Returns true if the worker was told to stop the attempt, and the grace period has passed.</summary>
     public bool IsOverdue(Now now) => StopOutcome is not null && now.Since(_stoppedTicks) >= WorkerTiming.StopGrace;
 
+    /// <summary>Returns true if the handler of a stopped attempt is no longer waited for, for any reason.</summary>
+    public bool IsGivenUp(Now now) => now.Since(_stoppedTicks) >= WorkerTiming.KeyGrace;
+
     /// <summary>
     /// Records the planner's notice that the attempt has a concurrency key, which limits how many tasks with that key run at once. The
     /// notice expires unless a planner repeats it.
@@ -132,7 +147,7 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
     /// <summary>
     /// Returns true while reporting an outcome would give the attempt's key to another task, although its handler may still be running.
     /// </summary>
-    public bool KeepsKey(Now now) => now.Ticks < _keyUntilTicks && now.Since(_stoppedTicks) < WorkerTiming.KeyGrace;
+    public bool KeepsKey(Now now) => now.Ticks < _keyUntilTicks && !IsGivenUp(now);
 
     /// <summary>Returns the failure for a time limit that the attempt has exceeded, or null.</summary>
     public TaskFailure? TimeoutAt(Now now)

@@ -11,8 +11,9 @@ namespace Swim.Core.Scheduling;
 /// </summary>
 /// <remarks>
 /// If a handler doesn't stop in time, an outcome is reported without it. Its eventual result is then a "late result", which an owner
-/// requests if a compensation depends on it. A worker keeps each attempt until it is released, so that it can report the result to another
-/// node if this node crashes.
+/// requests if a compensation depends on it. A timeout that would be retried waits for the handler instead, and becomes final if the
+/// handler doesn't return. A worker keeps each attempt until it is released, so that it can report the result to another node if this node
+/// crashes.
 /// </remarks>
 internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTable notes)
 {
@@ -42,11 +43,13 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
             new WorkerAttempt(new AttemptToken(dispatch.Attempt, dispatch.Tool, context.Now.WallMs, timeout), slots, planner, context.Now);
         attempt.Extend(context.Now, timeout);
         attempt.LeaseUntilUnixMs = dispatch.LeaseUntilUnixMs;
+        var isLastAttempt = dispatch.ForWorker!.IsLastAttempt(attempt.Handler.Attempts);
+        attempt.MayBeRetried = isLastAttempt != true && dispatch.ForWorker.Decide is null;
         Attach(attempt, slots);
         slots.Group.Ledger.Preemptibles.Add(dispatch);
         context.Outbox.Add(new AssignToWorker(slots.Worker.Connection, attempt.Token, dispatch, timeout)
         {
-            IsLastAttempt = dispatch.ForWorker!.IsLastAttempt(attempt.Handler.Attempts),
+            IsLastAttempt = isLastAttempt,
         });
     }
 
@@ -91,6 +94,9 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
     public bool TryStop(ExecutorContext context, AttemptId id, TaskFailure? reason = null)
     {
         if (FindRunning(id) is not { } attempt) return false;
+
+        // Nothing follows a cancelled attempt, even if it has timed out before.
+        if (reason is null) attempt.MayBeRetried = false;
         Stop(context, attempt, AttemptOutcomeKind.Stopped, reason ?? Cancelled);
         return true;
     }
@@ -171,6 +177,14 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
             { } requested => requested,
         };
 
+    private static (AttemptOutcomeKind Kind, TaskFailure Failure) EndingOfOverdue(WorkerAttempt attempt)
+    {
+        var (kind, failure) = attempt.StopOutcome!.Value;
+        if (!attempt.DelaysRetry) return (kind, failure);
+        var message = $"{failure.Message} The handler is still running {WorkerTiming.KeyGrace.Minutes} minutes later, so it isn't retried.";
+        return (kind, new TaskFailure(failure.Code, message, false));
+    }
+
     private WorkerAttempt? FindRunning(AttemptId id) => _attempts.GetValueOrDefault(id) is { HasEnded: false } attempt ? attempt : null;
 
     private bool CanRelease(ExecutorContext context, WorkerAttempt attempt) =>
@@ -195,9 +209,10 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
     {
         attempt.Worker.IsHung |= attempt.Worker.IsSupervised && attempt.IsOverdue(context.Now);
 
-        // Reporting an outcome would release the attempt's concurrency key, so the handler gets more time to stop.
+        // Reporting an outcome would release the attempt's concurrency key or start a retry, so the handler gets more time to stop.
         if (attempt.IsOverdue(context.Now) && attempt.KeepsKey(context.Now)) return;
-        if (attempt.IsOverdue(context.Now)) Finish(context, attempt, attempt.StopOutcome!.Value, null);
+        if (attempt.DelaysRetry && !attempt.IsGivenUp(context.Now)) return;
+        if (attempt.IsOverdue(context.Now)) Finish(context, attempt, EndingOfOverdue(attempt), null);
         else if (attempt.TimeoutAt(context.Now) is { } timeout) Stop(context, attempt, AttemptOutcomeKind.Failed, timeout);
         else if (attempt.LeaseUntilUnixMs > 0 && context.Now.WallMs >= attempt.LeaseUntilUnixMs) TryStop(context, attempt.Id);
     }
@@ -243,7 +258,7 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
 
         var reported = (result.Kind, result.Failure);
         var successCounts = result.Kind == AttemptOutcomeKind.Succeeded && attempt.StopOutcome is not { Failure.Retryable: false }
-            && (attempt.AcceptsLateSuccess || !(attempt.IsOverdue(context.Now) && attempt.KeepsKey(context.Now)));
+            && (attempt.AcceptsLateSuccess || attempt.DelaysRetry || !(attempt.IsOverdue(context.Now) && attempt.KeepsKey(context.Now)));
         Finish(context, attempt, successCounts ? reported : attempt.StopOutcome ?? reported, result);
     }
 
