@@ -53,14 +53,6 @@ internal static partial class OutboxLog
     public static partial void Adopted(ILogger log, int count, string context, string node);
 
     /// <summary>
-    /// A job <b>won't run</b>, because its <see href="docs/guide/job-keys.md">job key</see> still belongs to a cancelled job. To reuse the
-    /// key, set <c>IfKeyExists</c> to <c>Replace</c> or <c>SkipWhileOpen</c>.
-    /// </summary>
-    [LoggerMessage(2065, LogLevel.Warning, "{Name} will not run, because its key '{Key}' still belongs to the cancelled job {Holder}. "
-        + "To reuse a key, set IfKeyExists to Replace or SkipWhileOpen")]
-    public static partial void KeyOfCancelledJob(ILogger log, string name, string key, string holder);
-
-    /// <summary>
     /// A job runs with the arguments of a newer <c>Replace</c> call for the same job key. If this row's call was actually newer, check the
     /// clock of the process that wrote it.
     /// </summary>

@@ -73,7 +73,8 @@ internal static class ResubmitScript
     {
         if (input.Length > 0) yield return Option("input", "@" + InputFile);
         if (submissionOptions is null) yield break;
-        if (submissionOptions.IsReusable) yield return Option("if-key-exists", EnumName.Lower(submissionOptions.Policy));
+        if (submissionOptions.Policy is not (KeyPolicy.Once or KeyPolicy.Renewed))
+            yield return Option("if-key-exists", EnumName.Lower(submissionOptions.Policy));
         if (!submissionOptions.Headers.IsEmpty) yield return Option("header", Encoding.UTF8.GetString(submissionOptions.Headers.Span));
         if (submissionOptions.FailureHandler.Length > 0) yield return Option("failure-handler", submissionOptions.FailureHandler);
         if (submissionOptions.After is { } parent) yield return Option("after", parent.ToString());

@@ -14,8 +14,9 @@ public sealed partial class SwimClient
     {
         Transactions.Reject("enqueue a job by name");
         var request = job.Clone();
-        if (request.IfKeyExists > IfKeyExists.Once) (request.CallId, request.CallIsNew) = (CallIds.Generate(Environment), true);
-        else if (request.Key.Length == 0) (request.Key, request.KeyIsGenerated) = (Environment.NewKeyIn(request.Namespace), true);
+        if (request.Key.Length > 0 || request.IfKeyExists > IfKeyExists.Once)
+            (request.CallId, request.CallIsNew) = (CallIds.Generate(Environment), true);
+        else (request.Key, request.KeyIsGenerated) = (Environment.NewKeyIn(request.Namespace), true);
         var enqueued = await CallIds.SendInOrderAsync(SendOnceAsync, offered => (request.CallId, request.CallIsNew) = (offered, false))
             .ConfigureAwait(false);
         enqueued.Existing &= !request.KeyIsGenerated;

@@ -76,7 +76,9 @@ internal sealed record Submission(SubmitWorkflowRequest Request)
         if (needsKey) request.IdempotencyKey = suggestions?.TryTake(request.Namespace) ?? environment.NewKeyIn(request.Namespace);
         var asksForKey = needsKey && suggestions is not null && !request.SuggestKey;
         request.SuggestKey |= asksForKey;
-        if (request.HasKeyRule && request.CallId.Length == 0)
+
+        // With the default rule, the call ID keeps a retry from storing a second job if the first has been cancelled in the meantime.
+        if (request.CallId.Length == 0 && (request.HasKeyRule || !(needsKey || HasOutboxKey || HasGeneratedKey)))
         {
             request.CallId = CallIds.Generate(environment);
             request.CallIsNew = true;

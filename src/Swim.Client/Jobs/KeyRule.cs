@@ -4,7 +4,7 @@ namespace Swim.Client.Jobs;
 /// <remarks>Use the same rule everywhere you use a job key. See docs/guide/job-keys.md.</remarks>
 public enum KeyRule
 {
-    /// <summary>The new job is skipped, even if the existing job has finished. This is the default.</summary>
+    /// <summary>The new job is skipped unless the existing job was cancelled, even if it has finished. This is the default.</summary>
     Once = 0,
 
     /// <summary>The new job is skipped if the existing job is waiting or running.</summary>

@@ -40,9 +40,12 @@ internal sealed class WorkflowFinder(TurnContext turn, CellStore store)
         if (hasReusable)
             return new Found((open.FindLast(static job => job.Phase == WorkflowPhase.Active) ?? open[^1]).Id);
 
+        var bucket = store.Find(find.Bucket);
+        var renewed = bucket is null || open.Count > 0 ? null : RenewedKeys.FindJob(bucket, find.Namespace, find.Key)?.Id;
+
         // Error: KEY_NOT_FOUND (not found). No workflow was found with this job key.
         // Remedy: Check the job key and namespace.
-        if (store.Find(find.Bucket)?.HolderOf(find.Place, find.Namespace, find.Key) is not { } holder)
+        if ((renewed ?? bucket?.HolderOf(find.Place, find.Namespace, find.Key)) is not { } holder)
             return new Refused(RefusalReason.NotFound, "KEY_NOT_FOUND", "No workflow in this namespace has that key.");
         var newest = store.Find(holder)?.NewestRun?.Id ?? holder;
         return FindTombstone(newest) is { } tombstone ? Deleted(newest, tombstone) : new Found(newest);

@@ -20,6 +20,12 @@ internal enum KeyPolicy : byte
 
     /// <summary>The new workflow supersedes a workflow with the key that hasn't started or is waiting to retry.</summary>
     Replace = 3,
+
+    /// <summary>
+    /// The submission had a plain key whose workflow was cancelled. It is stored like one with <see cref="SkipWhileOpen"/>. Only
+    /// <c>KeyRenewer</c> sets this rule, from level 7.
+    /// </summary>
+    Renewed = 4,
 }
 
 /// <summary>
@@ -44,6 +50,7 @@ internal sealed record SubmissionOptions
     private const int FieldsWithGuard = 13;
     private const int FieldsWithVersion = 14;
     private const int FieldsWithFollowing = 15;
+    private const int FieldsWithCallBits = 16;
     private const int ToolBytesMax = 1_024;
 
     public KeyPolicy Policy { get; init; }
@@ -53,6 +60,12 @@ internal sealed record SubmissionOptions
     /// call came from a transactional outbox.
     /// </summary>
     public CallId Call { get; init; }
+
+    /// <summary>
+    /// If a direct call with a plain key submitted the workflow, the random bits of its ID, or else 0. A client may repeat that call after
+    /// the workflow was cancelled, and must not get a second one.
+    /// </summary>
+    public ulong CallBits { get; init; }
 
     /// <summary>
     /// If this job was enqueued by a job with the same key, the call that started that chain of jobs. It is zero otherwise. Only the
@@ -113,6 +126,9 @@ internal sealed record SubmissionOptions
 
     public bool IsReusable => Policy != KeyPolicy.Once;
 
+    /// <summary>True if the submission is skipped for any unfinished workflow with its key.</summary>
+    public bool SkipsWhileOpen => Policy is KeyPolicy.SkipWhileOpen or KeyPolicy.Renewed;
+
     /// <summary>True if the options have a reusable key, headers, a parent or a failure handler.</summary>
     public bool HasJobOptions => IsReusable || !Headers.IsEmpty || After is not null || FailureHandler.Length > 0;
 
@@ -122,7 +138,7 @@ internal sealed record SubmissionOptions
         Malformed.ThrowUnless(fields >= Fields, "the terms of a job have their fields");
         var options = new SubmissionOptions
         {
-            Policy = reader.ReadOneOf(KeyPolicy.Once, KeyPolicy.Replace),
+            Policy = reader.ReadOneOf(KeyPolicy.Once, KeyPolicy.Renewed),
             Call = CallId.Read(ref reader),
             Headers = reader.ReadBinary(HeaderJsonBytesMax),
             After = reader.ReadId().OrNull(),
@@ -137,10 +153,11 @@ internal sealed record SubmissionOptions
             IsKeyGuarded = fields > FieldsWithChain && reader.ReadBoolean(),
             MinVersion = fields > FieldsWithGuard ? reader.ReadIndex() : 0,
             IsInFollowedChain = fields > FieldsWithVersion && reader.ReadBoolean(),
+            CallBits = fields > FieldsWithFollowing ? reader.ReadUInt64() : 0,
         };
 
         // Skip the fields that newer versions append.
-        for (var extraField = FieldsWithFollowing; extraField < fields; extraField++) Malformed.Skip(ref reader);
+        for (var extraField = FieldsWithCallBits; extraField < fields; extraField++) Malformed.Skip(ref reader);
         return options;
     }
 
@@ -149,6 +166,7 @@ internal sealed record SubmissionOptions
         // Write only as many fields as the options in use need.
         var fields = options switch
         {
+            { CallBits: not 0 } => FieldsWithCallBits,
             { IsInFollowedChain: true } => FieldsWithFollowing,
             { MinVersion: > 0 } => FieldsWithVersion,
             { IsKeyGuarded: true } => FieldsWithGuard,
@@ -174,6 +192,7 @@ internal sealed record SubmissionOptions
         if (fields >= FieldsWithGuard) writer.Write(options.IsKeyGuarded);
         if (fields >= FieldsWithVersion) writer.Write(options.MinVersion);
         if (fields >= FieldsWithFollowing) writer.Write(options.IsInFollowedChain);
+        if (fields >= FieldsWithCallBits) writer.Write(options.CallBits);
     }
 
     /// <summary>

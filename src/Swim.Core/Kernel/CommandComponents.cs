@@ -45,13 +45,14 @@ internal sealed class CommandComponents
         JobKeys = new JobKeyServer(
             turn, store, writes, components.Planner.JobKeys, components.PlannerRole, _durabilityWaits, replicator.WriterCap, keyHistory,
             replicator.Readiness.Clock);
+        KeyRenewer = new KeyRenewer(store, keyHistory, JobKeys);
         NamespaceLimiter = new NamespaceLimiter(turn, store);
         Preference = new SubmissionPreference(turn, store);
         System = new SystemHandler(turn, store, writes, replicator.Acks, replicator.RepairedPeers);
         Schedules = new ScheduleClock(turn, store, writes, components.PlannerRole, components.Planner.Waiting.Offers, Relay.SendInternal);
         ScheduleServer = new ScheduleServer(turn, store, writes, Schedules, _durabilityWaits, Relay, components.PlannerRole);
         Backups = new BackupServer(turn, store, replicator);
-        var archiveGate = new ArchiveLoadGate(turn, replicator.ArchiveLoader, keyHistory);
+        var archiveGate = new ArchiveLoadGate(turn, replicator.ArchiveLoader, keyHistory, KeyRenewer);
         KeyWaits = new KeyWaitTable(turn, store, components.Planner.Keys, replicator.InitialSync, OnKeyDecided);
         components.Planner.Holds.OnKeyCheckAdvanced = KeyWaits.MarkDue;
         components.Planner.Keys.TryResolveHeldCall =
@@ -109,6 +110,8 @@ internal sealed class CommandComponents
     public SignalServer Signals { get; }
 
     public JobKeyServer JobKeys { get; }
+
+    public KeyRenewer KeyRenewer { get; }
 
     public NamespaceLimiter NamespaceLimiter { get; }
 

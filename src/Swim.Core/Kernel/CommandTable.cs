@@ -90,7 +90,8 @@ internal static class CommandTable
         Commands.Add(CommandType.GetChanges, ViewCodec.GetChanges);
         Commands.Add(CommandType.List, ListCodec.List);
         Commands.Add(CommandType.Overview, OverviewCodec.Command);
-        Add(CommandType.Submit, SubmitCommand.Form, static (api, caller, command) => api.Submissions.Serve(caller, command));
+        Add(CommandType.Submit, SubmitCommand.Form,
+            static (api, caller, command) => api.Submissions.Serve(caller, api.KeyRenewer.Resolve(command)));
         Add(CommandType.Get, ViewCodec.Get, static (api, caller, command) => api.Gets.Serve(caller, command));
         Add(CommandType.Logs, LogsCommand.Form, static (api, _, command) => api.Finder.ServeRead(command, LogViews.Of));
         Add(CommandType.History, HistoryCommand.Form, static (api, _, command) => api.Finder.ServeRead(command, HistoryPages.Of));

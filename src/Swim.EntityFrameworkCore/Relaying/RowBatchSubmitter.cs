@@ -32,9 +32,11 @@ internal sealed class RowBatchSubmitter(SwimClient client, ILogger log, Cancella
 
     private readonly BlockedKeys _blocked = new();
 
+    // The results of the cancellations that have failed. A later row with the default rule would be skipped for the job to cancel.
+    private readonly Dictionary<(string Namespace, string Key), RowResult> _failedCancellations = [];
+
     // Set when no node responds. The remaining rows then aren't sent, because each would fail in the same way after its own retries.
     private volatile SwimException? _connectionFailure;
-    private bool _hasLookupFailed;
 
     /// <summary>The rows for which <see cref="RowResult.ReplacesEarlier"/> must be determined.</summary>
     public required IReadOnlyCollection<SwimOutboxRow> Replacements { get; init; }
@@ -54,6 +56,10 @@ internal sealed class RowBatchSubmitter(SwimClient client, ILogger log, Cancella
             var round = positions.Select(index => calls[index]).ToLookup(IsCancel);
             await SubmitAsync([.. round[false]]).ConfigureAwait(false);
             await CancelAllAsync([.. round[true]]).ConfigureAwait(false);
+            foreach (var call in round[true])
+            {
+                if (call.Result is { Acked: null } failed) _failedCancellations[KeyOrder.KeyOf(call.Submission.Request)] = failed;
+            }
         }
 
         foreach (var call in calls) results[call.Row] = call.Result ?? ResultOf(_connectionFailure!);
@@ -108,7 +114,9 @@ internal sealed class RowBatchSubmitter(SwimClient client, ILogger log, Cancella
         if (_connectionFailure is not null) return;
         foreach (var call in calls)
         {
-            if (_blocked.FailureOf(call.Submission.Request) is { } earlier) call.Result = ResultOf(earlier);
+            var request = call.Submission.Request;
+            if (_blocked.FailureOf(request) is { } earlier) call.Result = ResultOf(earlier);
+            else if (!request.HasKeyRule) call.Result = _failedCancellations.GetValueOrDefault(KeyOrder.KeyOf(request));
         }
 
         calls.RemoveAll(static call => call.Result is not null);
@@ -122,7 +130,6 @@ internal sealed class RowBatchSubmitter(SwimClient client, ILogger log, Cancella
             _blocked.RecordResult(call.Submission.Request, result.Error);
             if (!result.IsStored) continue;
             if (result.Workflow.Warnings.Contains(CallIds.OvertakenWarning)) OutboxLog.Overtaken(log, call.Row.Name, result.Workflow.Id);
-            if (result.Workflow.IsExisting) await WarnIfCancelledAsync(call, result.Workflow).ConfigureAwait(false);
             if (Replacements.Contains(call.Row))
                 call.Result =
                     call.Result with { ReplacesEarlier = await ReplacesEarlierAsync(call, result.Workflow).ConfigureAwait(false) };
@@ -142,27 +149,6 @@ internal sealed class RowBatchSubmitter(SwimClient client, ILogger log, Cancella
         {
             // Submitting the earlier calls is always safe.
             return false;
-        }
-    }
-
-    // The application never sees the response for a row, so only the log can report that a cancelled job still has the row's key.
-    private async Task WarnIfCancelledAsync(RowCall call, WorkflowHandle existing)
-    {
-        var request = call.Submission.Request;
-        var isFirstTry = call.Row is { Failures: 0, Error: null };
-        if (!isFirstTry || request.HasKeyRule || !CancelRows.IsCancellableByKey(request, call.Row.Id)
-            || _hasLookupFailed)
-            return;
-        try
-        {
-            var run = await call.Submission.GetOverviewAsync(client, existing.Id, cancel).ConfigureAwait(false);
-            if (run?.State == V1.WorkflowState.Cancelled)
-                OutboxLog.KeyOfCancelledJob(log, call.Row.Name, request.IdempotencyKey, existing.Id);
-        }
-        catch (SwimException)
-        {
-            // The row is stored, and a warning isn't worth holding up the rest of the batch.
-            _hasLookupFailed = true;
         }
     }
 

@@ -67,7 +67,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         var command = new SubmitCommand(id, @namespace, request.IdempotencyKey, definition, inputBytes, ProtoMapping.FromProto(request.Ack))
         {
             Options = options,
-            IsNewCall = request.CallIsNew,
+            IsNewCall = request.CallIsNew || IsNewCallWithoutId(request),
             Aliases = JobMapping.AliasesOf(request.Aliases),
             EnqueuedBy = JobMapping.OriginOf(request),
             Trace = document.UsesTrace || NodeSpans.HasListeners ? TraceOf(context) : "",
@@ -92,6 +92,10 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             },
         };
     }
+
+    // Such a call can reuse the key of a cancelled job. It doesn't matter for a generated key, whose command is then shorter.
+    private static bool IsNewCallWithoutId(SubmitWorkflowRequest request) => request is { CallId: "", IdempotencyKey.Length: > 0 }
+        && (request.KeyIsCustom || !GeneratedKeyFormat.Matches(request.IdempotencyKey));
 
     private Task<Submitted> StoreWithNewCallIdAsync(SubmitCommand command, SubmissionOptions options, ServerCallContext context) =>
         CallIdGenerator.SendWithNewIdAsync(

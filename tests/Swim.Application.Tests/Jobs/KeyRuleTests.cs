@@ -126,9 +126,9 @@ public sealed class KeyRuleTests
     {
         await using var cluster = Clusters.Mailing(out _);
 
-        var sent = JobCalls.CreateSubmission(cluster.Client, (Mailer m) => m.Send(7), new() { Key = "k" }, null).Finalized(cluster.Client.Environment);
+        var sent = JobCalls.CreateSubmission(cluster.Client, (Mailer m) => m.Send(7), new(), null).Finalized(cluster.Client.Environment);
 
-        var plain = new V1.SubmitWorkflowRequest { Format = "json", IdempotencyKey = "k" };
+        var plain = new V1.SubmitWorkflowRequest { Format = "json", IdempotencyKey = sent.Request.IdempotencyKey };
         Assert.Equal(plain, new V1.SubmitWorkflowRequest(sent.Request) { Document = "", InputJson = "" });
     }
 

@@ -65,9 +65,17 @@ public sealed class KeyTests
         await cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
 
         Assert.Null(await cluster.Client.FindAsync("order-7"));
+        var next = await cluster.Client.EnqueueAsync<Mailer>(m => m.Send(8), new() { Key = "order-7" });
+        await next.EndAsync();
+        await cluster.SettleAsync();
+        await cluster.Client.DeleteAsync(new V1.DeleteWorkflowRequest { WorkflowId = next.Id });
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        // Only a cancellation frees the key.
+        Assert.Null(await cluster.Client.FindAsync("order-7"));
         Assert.True((await cluster.Client.EnqueueAsync<Mailer>(m => m.Once(), new() { Key = "order-7" })).IsExisting);
         await cluster.SettleAsync();
-        Assert.Empty(journal.Lines);
+        Assert.Single(journal.Lines);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Swim.Application.Tests.Outbox;
+using Swim.Client.Workflows;
 using Swim.Cluster.Tests;
 using Swim.EntityFrameworkCore;
 
@@ -101,7 +102,7 @@ public sealed class CancellationTests(Databases databases)
     }
 
     [Fact]
-    public async Task A_row_whose_key_belongs_to_a_cancelled_job_is_logged()
+    public async Task A_row_that_follows_a_cancellation_gets_the_key()
     {
         await using var shop = await StartAsync();
         var options = new JobOptions { Key = "order", Delay = Minute };
@@ -111,8 +112,73 @@ public sealed class CancellationTests(Databases databases)
         shop.Db().Enqueue<Feeds>(f => f.Read(2), options);
         await shop.Db().SaveChangesAsync();
         await shop.AdvanceAsync(2 * Minute);
-        Assert.Empty(_runs);
-        Assert.Equal([2065], shop.OutboxEvents());
+        Assert.Equal([2], _runs);
+        Assert.Empty(shop.OutboxEvents());
+    }
+
+    [Theory, InlineData(true, 0), InlineData(false, 0), InlineData(true, 180), InlineData(false, 180)]
+    public async Task A_cancellation_frees_the_key_for_one_more_job(bool isByKey, int pauseMinutes)
+    {
+        await using var shop = await StartAsync();
+        var ids = new List<string>();
+        foreach (var order in new[] { 1, 1, 2, 3 })
+        {
+            if (isByKey) await shop.Client.CancelByKeyAsync("order");
+            else if (ids is [.., var last]) await shop.Client.Workflow(last).CancelAsync();
+            await shop.AdvanceAsync(pauseMinutes * Minute);
+            var job = await BookAsync(order);
+            Assert.False(job.IsExisting);
+            ids.Add(job.Id);
+        }
+
+        Assert.Equal(4, ids.Distinct().Count());
+        foreach (var order in new[] { 3, 4, 3, 4 })
+        {
+            var duplicate = await BookAsync(order);
+            Assert.Equal((ids[^1], true, ids[^1]), (duplicate.Id, duplicate.IsExisting, (await shop.Client.FindAsync("order"))!.Id));
+            await shop.AdvanceAsync(180 * Minute);
+        }
+
+        Assert.Equal([3], _runs);
+
+        Task<WorkflowHandle> BookAsync(int order) =>
+            shop.Client.EnqueueAsync<Feeds>(f => f.Read(order), new() { Key = "order", Delay = 200 * Minute });
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_repeated_call_still_finds_its_cancelled_job(bool isDirect)
+    {
+        await using var shop = await StartAsync();
+        var calls = new List<(V1.SubmitWorkflowRequest Request, string Id)>();
+        for (var round = 0; round < 2; round++)
+        {
+            await shop.AdvanceAsync(Minute);
+            var request = new V1.SubmitWorkflowRequest
+            {
+                Document = "tasks: [{ id: a, wait_for: { event: go } }]",
+                IdempotencyKey = "order",
+                CallId = Swim.Client.Keys.CallIds.Generate(shop.Client.Environment),
+                CallIsNew = isDirect,
+            };
+            calls.Add((request, (await shop.Client.SubmitAsync(request)).WorkflowId));
+            await shop.AdvanceAsync(Minute);
+            await shop.Client.CancelByKeyAsync("order");
+            foreach (var (earlier, id) in calls) Assert.Equal(id, (await shop.Client.SubmitAsync(earlier)).WorkflowId);
+        }
+
+        Assert.NotEqual(calls[0].Id, calls[1].Id);
+    }
+
+    [Fact]
+    public async Task A_workflow_method_enqueues_a_job_with_the_key_of_a_cancelled_one()
+    {
+        await using var shop = await StartAsync();
+        await shop.Client.EnqueueAsync<Feeds>(f => f.Read(1), new() { Key = "order", Delay = Minute });
+        await shop.Client.CancelByKeyAsync("order");
+        await shop.AdvanceAsync(Minute);
+        await shop.Client.EnqueueAsync<Booking>(b => b.RunAsync());
+        await shop.AdvanceAsync(Minute);
+        Assert.Equal([2], _runs);
     }
 
     [Fact]
@@ -127,7 +193,19 @@ public sealed class CancellationTests(Databases databases)
     }
 
     private async Task<SwimTestCluster> StartAsync() =>
-        Shops.Start(await databases.NewAsync(Databases.Sqlite), more: swim => swim.AddTasks<Feeds>().Services.AddSingleton(_runs));
+        Shops.Start(
+            await databases.NewAsync(Databases.Sqlite),
+            more: swim => swim.AddTasks<Feeds>().AddWorkflows<Booking>().Services.AddSingleton(_runs));
+
+    internal sealed class Booking(WorkflowContext wf)
+    {
+        [SwimWorkflow("booking")]
+        public async Task RunAsync()
+        {
+            await wf.EnqueueAsync<Feeds>(f => f.Read(2), new() { Key = "order" });
+            await wf.EnqueueAsync<Feeds>(f => f.Read(3), new() { Key = "order" });
+        }
+    }
 
     internal sealed class Feeds(List<int> runs, ISwimJobs jobs)
     {

@@ -91,7 +91,7 @@ internal sealed class KeyModel
 
     private void Enqueue(KeyCall call, int requestedAt)
     {
-        if (call.Rule == KeyRule.Once && _jobs.Count > 0) return;
+        if (call.Rule == KeyRule.Once && _jobs is [.., var last] && !(last.IsCancelled && call.Time > _cancelledAt)) return;
         var holder = Open.FindLast(job => (call.Rule, job.State)
             is (KeyRule.SkipWhileOpen, not State.Cancelling) or (KeyRule.SkipUntilStarted, State.Waiting));
         if (holder is not null)
@@ -112,7 +112,7 @@ internal sealed class KeyModel
     private void Settle()
     {
         foreach (var job in Open.Where(job => job.WantedAt < _cancelledAt))
-            job.State = job.State is State.Running or State.Cancelling ? State.Cancelling : State.Finished;
+            (job.State, job.IsCancelled) = (job.State is State.Running or State.Cancelling ? State.Cancelling : State.Finished, true);
         foreach (var job in Open)
         {
             var successor = Open.FindLast(later => later.Call.Time > job.Call.Time && later.State == State.Waiting
@@ -143,6 +143,8 @@ internal sealed class KeyModel
         public int RetriedAt { get; set; }
 
         public int WantedAt => Math.Max(RequestedAt, RetriedAt);
+
+        public bool IsCancelled { get; set; }
 
         public bool IsOutdated { get; set; }
     }

@@ -24,16 +24,15 @@ internal sealed class HeldCallResolver(
     {
         // The job has started if the majority has received the same call, for example from an outbox.
         if (job.Phase != WorkflowPhase.Active || job.HasStarted) return true;
-        var policy = job.Submission!.Options!.Policy;
-        if (policy == KeyPolicy.Replace) return TryResolveReplacement(job);
-        if (job.OthersWithKey().FindLast(other => IsSkippedFor(job, policy, other)) is { } holder) keyRules.Supersede(job, holder);
+        if (job.Submission!.Options!.Policy == KeyPolicy.Replace) return TryResolveReplacement(job);
+        if (job.OthersWithKey().FindLast(other => IsSkippedFor(job, other)) is { } holder) keyRules.Supersede(job, holder);
         return true;
     }
 
     // A later job that hasn't started doesn't count. Two planners could otherwise supersede each of the jobs in favor of the other.
-    private static bool IsSkippedFor(WorkflowCells job, KeyPolicy policy, WorkflowCells other) =>
+    private static bool IsSkippedFor(WorkflowCells job, WorkflowCells other) =>
         other is { Phase: WorkflowPhase.Active, RivalHolder: null } && other.Definition!.Name == job.Definition!.Name
-        && (other.HasStarted ? policy == KeyPolicy.SkipWhileOpen : other.Call < job.Call);
+        && (other.HasStarted ? job.Submission!.Options!.SkipsWhileOpen : other.Call < job.Call);
 
     private static SubmitCommand CallOf(WorkflowCells job)
     {

@@ -24,9 +24,21 @@ internal sealed class JobKeyServer(
     /// <summary>The error code of the rejection that gives the caller a new call ID to retry with.</summary>
     public const string OutOfOrder = "CALL_OUT_OF_ORDER";
 
+    // The Hangfire adapter stores its own records under these keys, and needs them to stay taken when it cancels a record.
+    private static readonly string[] HangfireRecordPrefixes = ["hf-link/", "hf-timeout/"];
+
     public LateReplacementPolicy LateReplacements { get; } = new(store, history);
 
     private CallClock Clock => new(turn.Now.WallMs, clock.AgreedSetBackMs);
+
+    /// <summary>Returns true if the submission has a plain key that a user has chosen, and isn't a continuation.</summary>
+    public static bool HasPlainUserKey(SubmitCommand submit) =>
+        submit is { Key.Length: > 0, Options: null or { IsReusable: false, After: null } } && KeyArbiter.HasUserKey(submit)
+        && !Array.Exists(HangfireRecordPrefixes, prefix => submit.Key.StartsWith(prefix, StringComparison.Ordinal));
+
+    /// <summary>Returns the call ID with the current time, or with the first time after the key's latest call if that is later.</summary>
+    public CallId Reissue(SubmitCommand submit, CallId call) =>
+        Clock.Reissue(call, ReadState(submit.Namespace, submit.KeyPlace, OpenJobsOf(submit.Namespace, submit.KeyPlace)).LatestUs);
 
     /// <summary>Adds to a submission with a reusable key what it inherits from the key's earlier jobs.</summary>
     public SubmitCommand Resolve(SubmitCommand submit)
@@ -45,7 +57,12 @@ internal sealed class JobKeyServer(
     {
         // Any owner can answer a repeated call, and doesn't need the key's state for that.
         var stored = FindStored(submit);
-        if (stored is { } id && !IsPartlyStored(id)) return new KeyDecision.Repeat();
+        if (stored is { } id && !IsPartlyStored(id))
+        {
+            // All calls with a renewed key have one call ID, so the caller must be told that the job already existed.
+            return submit.Options!.Policy == KeyPolicy.Renewed && id == submit.Id ? new KeyDecision.Skip(id) : new KeyDecision.Repeat();
+        }
+
         var newer = LateReplacements.FindNewerJob(submit);
         var jobs = OpenJobsOf(submit.Namespace, submit.KeyPlace);
         var state = ReadState(submit.Namespace, submit.KeyPlace, jobs) with
@@ -64,11 +81,11 @@ internal sealed class JobKeyServer(
         return KeyDecision.For(call, state);
     }
 
-    /// <summary>Records that the call was skipped. Returns null, because the reply waits until that record is durable.</summary>
+    /// <summary>Records that the call was skipped. Returns null if the reply waits until that record is durable.</summary>
     public Reply? Skip(CommandOrigin caller, SubmitCommand submit, WorkflowId holder)
     {
-        var cells = store.Find(holder)!;
-        keyRules.RecordSkippedCall(cells, submit.Options!.OriginalCall);
+        if (store.Find(holder) is not { } cells) return new Submitted(holder, AckLevel.K, Existing: true);
+        if (holder != submit.Id) keyRules.RecordSkippedCall(cells, submit.Options!.OriginalCall);
         return waits.Add(waits.CreateWait(caller, cells, submit.Ack) with { Existing = true, IsKeyUnconfirmed = cells.IsKeyUnconfirmed });
     }
 
@@ -81,6 +98,8 @@ internal sealed class JobKeyServer(
         if (submit.Options is not { IsReusable: false } options) return submit.Options;
         var isUnchanged = options.Call == default ? !options.IsKeyGuarded : KeepsCallId(submit, options.Call);
         if (isUnchanged) return options;
+        if (options.Call != default && HasPlainUserKey(submit) && store.System.Level.IsActive(ClusterVersion.V7))
+            return options with { Call = default, CallBits = options.Call.Random };
 
         // If nothing else is set, the job is stored without options, which owners then don't have to decode.
         return options.HasJobOptions ? options with { Call = default } : null;
@@ -92,6 +111,8 @@ internal sealed class JobKeyServer(
         if (submit.Options is not { IsReusable: true } options || store.Find(submit.Id) is not { Definition: { } definition } cells) return;
         if (supersededBy is { } newer) writes.WriteStop(cells, StopCause.Superseded, newer);
         keyRules.OnStored(cells);
+        if (options.Policy == KeyPolicy.Renewed)
+            history.Write(KeyRecord.OfRenewal(submit.Namespace, cells.KeyPlace), options.Call, definition.Retention ?? TimeSpan.Zero);
 
         // If a job of a cancelled chain were recorded as the latest replacement, it could outrank a call made after the cancellation.
         var isInCancelledChain = options.ChainStart != default && cells.Cause == StopCause.Cancelled;

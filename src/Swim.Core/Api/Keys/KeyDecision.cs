@@ -66,13 +66,13 @@ internal abstract record KeyDecision
         // the workflow that holds the key.
         if (call.Options.OriginalCall < state.Cancellation) return null;
         return state.OpenJobs
-            .LastOrDefault(job => Skips(call.Options.Policy, job) && (!call.IsHeld || state.HeldJobs.Contains(job.Id)))?.Id;
+            .LastOrDefault(job => Skips(call.Options, job) && (!call.IsHeld || state.HeldJobs.Contains(job.Id)))?.Id;
     }
 
-    private static bool Skips(KeyPolicy policy, IOpenJob holder) => policy switch
+    private static bool Skips(SubmissionOptions options, IOpenJob holder) => options switch
     {
-        KeyPolicy.SkipWhileOpen => holder.IsActive,
-        KeyPolicy.SkipUntilStarted => holder is { IsActive: true, HasStarted: false },
+        { SkipsWhileOpen: true } => holder.IsActive,
+        { Policy: KeyPolicy.SkipUntilStarted } => holder is { IsActive: true, HasStarted: false },
         _ => false,
     };
 

@@ -8,7 +8,7 @@ namespace Swim.Core.Api;
 /// workflow, the parent that a submitted continuation waits for, or the records of the latest calls with the command's job key. Archived
 /// data is addressed by its place, which is the placement hash that forms the first half of a workflow ID.
 /// </summary>
-internal sealed class ArchiveLoadGate(TurnContext turn, ArchiveLoader loads, KeyHistory keyHistory)
+internal sealed class ArchiveLoadGate(TurnContext turn, ArchiveLoader loads, KeyHistory keyHistory, KeyRenewer renewer)
 {
     // Error: HISTORY_UNREADABLE (workflow state). The only copy of the workflow is in a damaged history file.
     // Remedy: [Repair or discard the file](docs/operations/troubleshooting.md#a-history-file-is-damaged).
@@ -44,7 +44,7 @@ internal sealed class ArchiveLoadGate(TurnContext turn, ArchiveLoader loads, Key
     public Refused? LoadAndServe(CommandOrigin caller, BucketCommand command, Func<Reply?> serve, int readsLeft = ReadsMax)
     {
         var bytes = command is SubmitCommand submit ? submit.Definition.Length + submit.Input.Length : 0;
-        var places = new[] { PlaceOf(command), ParentPlaceOf(command) }.OfType<ulong>().Concat(keyHistory.PlacesFor(command));
+        var places = new[] { PlaceOf(command), ParentPlaceOf(command) }.OfType<ulong>().Concat(KeyPlacesOf(command));
         var isUrgent = command is GetCommand { IsUrgent: true };
         if (loads.TryLoad(places, bytes, wasLoaded => caller.SendReply(turn, OnRead(wasLoaded)), isUrgent)) return null;
         return RejectAsBusy(command);
@@ -71,13 +71,15 @@ internal sealed class ArchiveLoadGate(TurnContext turn, ArchiveLoader loads, Key
 
     private static ulong? ParentPlaceOf(BucketCommand command) => (command as SubmitCommand)?.Options?.After?.Place;
 
+    private IEnumerable<ulong> KeyPlacesOf(BucketCommand command) => keyHistory.PlacesFor(command).Concat(renewer.PlacesFor(command));
+
     private bool MustLoad(ulong? place) => place is { } known && loads.MustLoad(known);
 
     private bool IsWorkflowArchived(BucketCommand command) => MustLoad(PlaceOf(command)) || MustLoad(ParentPlaceOf(command));
 
     private bool IsKeyHistoryArchived(BucketCommand command)
     {
-        foreach (var place in keyHistory.PlacesFor(command))
+        foreach (var place in KeyPlacesOf(command))
         {
             if (loads.MustLoad(place)) return true;
         }

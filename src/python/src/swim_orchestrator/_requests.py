@@ -131,10 +131,10 @@ class JobRequest:
         """Returns a request with its own key and call ID, so that repeating it after a lost response can't create a second job."""
         request = EnqueueJobRequest(namespace=namespace)
         request.MergeFrom(self._message)
-        if not request.key:
-            request.key, request.key_is_generated = new_key(), True
-        if has_key_rule(request):
+        if request.key:
             request.call_id, request.call_is_new = _new_call_id(), True
+        else:
+            request.key, request.key_is_generated = new_key(), True
         _name_origin(request)
         return request
 
@@ -145,6 +145,8 @@ def submit_request(document: Document, input: object, options: Mapping[str, obje
     request.format = "json" if isinstance(document, Mapping) else ""
     _apply(request, options, SubmitOptions)
     request.key_is_custom = bool(request.idempotency_key)
+    if request.key_is_custom:
+        request.call_id, request.call_is_new = _new_call_id(), True
     request.idempotency_key = request.idempotency_key or new_key()
     _name_origin(request)
     return request

@@ -1,7 +1,7 @@
 import { toBinary } from '@bufbuild/protobuf';
 import { SwimError } from '../errors.js';
 import {
-  EnqueueJobRequestSchema, type BatchAnswer, type EnqueueJobRequest, type SubmitWorkflowResponse,
+  EnqueueJobRequestSchema, IfKeyExists, type BatchAnswer, type EnqueueJobRequest, type SubmitWorkflowResponse,
 } from '../generated/swim/v1/workflows_pb.js';
 import { retryDelay, type Failover } from '../transport/failover.js';
 import { fromNodeError, isNodeSpecific } from '../transport/failure.js';
@@ -78,7 +78,7 @@ function* split(entries: readonly BatchEntry[]): Generator<BatchEntry[]> {
     }
     part.push(entry);
     bytes += size;
-    if (entry.request.callId !== '') keys.add(keyOf(entry));
+    if (entry.request.ifKeyExists > IfKeyExists.ONCE) keys.add(keyOf(entry));
   }
   if (part.length > 0) yield part;
 }

@@ -66,8 +66,8 @@ export function workflowRequest(document: string | object, options: SubmitOption
 }
 
 function commonFields(options: StartOptions, namespace: string) {
-  const isOrdered = hasKeyRule(options);
-  if (isOrdered && options.key === undefined) throw new TypeError("The option 'ifKeyExists' needs the option 'key'.");
+  const hasKey = options.key !== undefined;
+  if (hasKeyRule(options) && !hasKey) throw new TypeError("The option 'ifKeyExists' needs the option 'key'.");
   const target = options.namespace ?? namespace;
   const caller = currentJob.getStore();
   return {
@@ -75,8 +75,8 @@ function commonFields(options: StartOptions, namespace: string) {
     // This lets a full node admit the job, and a cancellation by key reach a job that re-enqueues itself under that key.
     enqueuedBy: caller?.namespace === (target || 'default') ? caller.workflowId : undefined,
     ifKeyExists: options.ifKeyExists && KEY_RULES[options.ifKeyExists],
-    callId: isOrdered ? newCallId() : undefined,
-    callIsNew: isOrdered,
+    callId: hasKey ? newCallId() : undefined,
+    callIsNew: hasKey,
     maxDelayMs: toInt64(options.maxDelay),
     after: typeof options.after === 'object' ? options.after.id : options.after,
     evenIfFailed: options.evenIfFailed,
@@ -88,7 +88,6 @@ function commonFields(options: StartOptions, namespace: string) {
   };
 }
 
-// With the default rule, the key alone makes a request safe to repeat.
 function hasKeyRule({ ifKeyExists = 'once' }: StartOptions): boolean {
   return ifKeyExists !== 'once';
 }

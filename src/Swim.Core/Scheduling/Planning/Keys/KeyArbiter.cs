@@ -54,6 +54,10 @@ internal sealed class KeyArbiter(
     public static bool HasGeneratedPrefix(string key) =>
         Array.Exists(GeneratedPrefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal));
 
+    /// <summary>Returns true if a user has chosen the submission's plain key.</summary>
+    public static bool HasUserKey(SubmitCommand submit) =>
+        submit.Options?.IsKeyGuarded == true || !(GeneratedKeyFormat.Matches(submit.Key) || HasGeneratedPrefix(submit.Key));
+
     /// <summary>Returns true if a call with a reusable key is only stored, and its rule is applied when a majority returns.</summary>
     /// <remarks>Below level 7, a planner might let the held job supersede another.</remarks>
     public bool MustHoldCall(SubmitCommand submit) => NeedsMajority(submit) && store.System.Level.IsActive(ClusterVersion.V7);
@@ -134,8 +138,8 @@ internal sealed class KeyArbiter(
 
     private bool NeedsMajority(SubmitCommand submit) => turn.IsInMinorityOrDemoted && !HasGeneratedPrefix(submit.Key);
 
-    private bool MustConfirm(SubmitCommand submit) => (holds.NeedsCheck(submit.Bucket, DecisionKind.Key) || turn.IsInMinorityOrDemoted)
-        && (submit.Options?.IsKeyGuarded == true || !(GeneratedKeyFormat.Matches(submit.Key) || HasGeneratedPrefix(submit.Key)));
+    private bool MustConfirm(SubmitCommand submit) =>
+        (holds.NeedsCheck(submit.Bucket, DecisionKind.Key) || turn.IsInMinorityOrDemoted) && HasUserKey(submit);
 
     private bool LossNeedsCheck(WorkflowCells loser, WorkflowId holder) =>
         loser.IsKeyGuarded && store.Find(holder) is not ({ IsKeyConfirmed: true } or { HasCommittedEntry: true })

@@ -44,9 +44,12 @@ internal static class MessageCommands
         var key = message.Key.Length > 0 ? message.Key : IdOf(stored, step);
         var input = message.HasSignal ? message.Input : send.Json;
         var failureHandler = root.Submission!.Options?.FailureHandler ?? "";
+
+        // With a call ID, a job can have the key of one that was cancelled earlier. A signal must not restart its recipient in this way.
+        var hasCall = message is { Options.IsReusable: true } or { HasSignal: false, Key.Length: > 0, Options: null or { After: null } };
         var options = (message.Options ?? new SubmissionOptions()) with
         {
-            Call = message.Options?.IsReusable == true ? CallIdOf(run, step, stored.Decision.TimeMs) : default,
+            Call = hasCall ? CallIdOf(run, step, stored.Decision.TimeMs) : default,
             Headers = StepHeaders.OfMessage(run, step, message.Options?.Headers ?? default),
             FailureHandler = failureHandler == name ? "" : failureHandler,
         };
@@ -55,7 +58,7 @@ internal static class MessageCommands
         {
             By = root.Submitter,
             Trace = DispatchBuilder.TraceOf(run),
-            Options = options is { HasJobOptions: false, IsKeyGuarded: false } ? null : options,
+            Options = !hasCall && options is { HasJobOptions: false, IsKeyGuarded: false } ? null : options,
             Aliases = message.Aliases,
             EnqueuedBy = root.Id,
         };

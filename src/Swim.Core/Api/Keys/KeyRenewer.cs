@@ -1,0 +1,121 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
+using Swim.Core.State;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Api;
+
+/// <summary>
+/// Lets a call with a plain key store a new job after the key's job was cancelled. The cancelled job keeps the key's place (placement
+/// hash), so the call becomes one with the reusable rule <see cref="KeyPolicy.Renewed"/>. A key record names that call, and every further
+/// call with the key becomes a repetition of it, until its job is cancelled too. See docs/internals/jobs.md.
+/// </summary>
+internal sealed class KeyRenewer(CellStore store, KeyHistory history, JobKeyServer keys)
+{
+    // Bounds the walk from a job to its replacements, which can form a cycle after a partition.
+    private const int HopsMax = 16;
+
+    /// <summary>
+    /// Returns the places that must be in memory before a command with a plain key is served. Loading them can reveal further places.
+    /// </summary>
+    public IEnumerable<ulong> PlacesFor(BucketCommand command) => command switch
+    {
+        SubmitCommand submit when JobKeyServer.HasPlainUserKey(submit) => PlacesForCall(submit),
+        FindCommand find when !history.HasOpenSuccessor(find) => PlacesOfRenewal(find.Namespace, find.Place),
+        _ => [],
+    };
+
+    /// <summary>Returns the submission unchanged, unless its key has been renewed or this call renews it.</summary>
+    public SubmitCommand Resolve(SubmitCommand submit)
+    {
+        if (!JobKeyServer.HasPlainUserKey(submit) || store.Find(submit.Bucket) is not { } bucket) return submit;
+        var (call, first) = (submit.Options?.Call ?? default, bucket.HolderOf(submit.KeyPlace, submit.Namespace, submit.Key));
+        if (RenewedKeys.FindJob(bucket, submit.Namespace, submit.Key) is not var (job, renewal))
+            return first is { } holder && Renews(submit, holder) ? Renew(submit, previous: default) : submit;
+        if (call == renewal || (submit.IsNewCall && call.Random == renewal.Random)) return AsCall(submit, renewal);
+        if (first is { } cancelled && call != default && CancellationOf(submit, cancelled) is not null && !Renews(submit, cancelled))
+            return submit;
+        return Renews(submit, job) ? Renew(submit, renewal) : AsCall(submit, renewal);
+    }
+
+    private static SubmitCommand AsCall(SubmitCommand submit, CallId call)
+    {
+        var options = (submit.Options ?? new SubmissionOptions()) with { Policy = KeyPolicy.Renewed, Call = call };
+        return submit with { Id = options.AdjustId(submit.Id), Options = options, IsNewCall = false };
+    }
+
+    private static CallId CallAt(HlcTimestamp timestamp) => new(KeyedJobs.UnixUsOf(timestamp), 0);
+
+    // A new call is happening now, whatever its caller's clock says. It keeps its random bits, by which a repetition is recognized.
+    private SubmitCommand Renew(SubmitCommand submit, CallId previous)
+    {
+        var call = submit.Options?.Call is { UnixUs: > 0 } own ? own : new CallId(0, submit.Id.Content);
+        if (submit.IsNewCall) call = keys.Reissue(submit, call);
+        return AsCall(submit, call with { UnixUs = Math.Max(call.UnixUs, previous.UnixUs + 1) });
+    }
+
+    // Returns true if the job was cancelled before this call was made. A call that is neither new nor has an ID may be a repetition.
+    private bool Renews(SubmitCommand submit, WorkflowId job)
+    {
+        if (!store.System.Level.IsActive(ClusterVersion.V7) || CancellationOf(submit, job) is not { } cancellation) return false;
+        var (call, stored) = (submit.Options?.Call ?? default, store.Find(job)?.Submission?.Options);
+        if (call != default && stored is not null && (call == stored.Call || call.Random == stored.CallBits)) return false;
+        return submit.IsNewCall || call > cancellation;
+    }
+
+    // Returns when the job's work was cancelled, or null if it wasn't. A cancellation by key counts from its call, because it may have
+    // waited in an outbox together with the call that follows it.
+    private CallId? CancellationOf(SubmitCommand submit, WorkflowId holder)
+    {
+        var id = SuccessionOf(holder).Last();
+        var byKey = history.Read(KeyRecord.OfCancellation(submit.Namespace, submit.KeyPlace));
+        if (store.Find(id) is not { Submission: not null } job)
+        {
+            return store.Find(submit.Bucket)!.Tombstones.Find(id) is { } cell
+                && CellPayloads.Tombstone(cell) is { Outcome: WorkflowState.Cancelled } deleted
+                    ? CallId.Max(CallAt(deleted.Created), byKey?.Call ?? default)
+                    : null;
+        }
+
+        if (job.Cause is not (StopCause.Cancelled or StopCause.KeepEffects)) return null;
+        if (byKey is not null && job.IsCancelledBy(byKey)) return byKey.Call;
+        return CallAt(job.EnteredPhase?.Timestamp ?? job.Find(CellKind.Phase, default)!.Timestamp);
+    }
+
+    // Returns the job, followed by those that have taken over its work: the newest run of its chain, or its replacement.
+    private IEnumerable<WorkflowId> SuccessionOf(WorkflowId id)
+    {
+        for (var hops = 0; hops < HopsMax; hops++)
+        {
+            yield return id;
+            if (store.Find(id) is not { Submission: not null } job) yield break;
+            if ((job.NewestRun?.Id ?? (job.IsReplaced ? job.SupersededBy : null)) is not { } next) yield break;
+            id = next;
+        }
+    }
+
+    private IEnumerable<ulong> PlacesOfRenewal(string @namespace, ulong keyPlace)
+    {
+        var record = KeyRecord.OfRenewal(@namespace, keyPlace);
+        yield return record.Place;
+        if (history.Read(record) is { } renewal) yield return RenewedKeys.PlaceOf(keyPlace, renewal.Call);
+    }
+
+    private IEnumerable<ulong> PlacesForCall(SubmitCommand submit)
+    {
+        foreach (var place in PlacesOfRenewal(submit.Namespace, submit.KeyPlace)) yield return place;
+        if (store.Find(submit.Bucket) is not { } bucket) yield break;
+        WorkflowId?[] holders =
+            [bucket.HolderOf(submit.KeyPlace, submit.Namespace, submit.Key), RenewedKeys.FindJob(bucket, submit.Namespace, submit.Key)?.Id];
+        foreach (var holder in holders.OfType<WorkflowId>())
+        {
+            foreach (var id in SuccessionOf(holder)) yield return id.Place;
+            if (CancellationOf(submit, holder) is not null) yield return KeyRecord.OfCancellation(submit.Namespace, submit.KeyPlace).Place;
+        }
+
+        var resolved = Resolve(submit);
+        if (ReferenceEquals(resolved, submit)) yield break;
+        foreach (var place in history.PlacesFor(resolved).Append(resolved.Id.Place)) yield return place;
+    }
+}
