@@ -28,9 +28,6 @@ internal sealed record Submission(SubmitWorkflowRequest Request)
     /// </summary>
     public bool HasBusinessKey { get; init; }
 
-    /// <summary>Gets the warnings that the client found while it wrote the document.</summary>
-    public IReadOnlyList<string> Warnings { get; init; } = [];
-
     /// <summary>
     /// Gets the headers from the call's options. <c>EnqueueHooks</c> adds them to the request, together with the application's headers.
     /// </summary>
@@ -101,7 +98,7 @@ internal sealed record Submission(SubmitWorkflowRequest Request)
             IsExisting = submitted.Existing && !HasGeneratedKey,
             Acked = submitted.Acked,
             IsKeyUnconfirmed = submitted.KeyUnconfirmed,
-            Warnings = submitted.Warnings.Count == 0 ? Warnings : [.. Warnings, .. submitted.Warnings],
+            Warnings = [.. submitted.Warnings],
         };
 
     /// <summary>Returns an error message if the text isn't a valid job key. Returns null if it is valid or null.</summary>

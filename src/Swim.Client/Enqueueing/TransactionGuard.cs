@@ -72,8 +72,7 @@ internal sealed class TransactionGuard(SwimClient client, bool isEnabled)
             throw CreateError(change, $"{error.Message} To use its outbox, call db.Enqueue.", error);
         }
 
-        return [.. submissions.Select(submission =>
-            new WorkflowHandle(client, null, submission.Request.Namespace) { Warnings = submission.Warnings })];
+        return [.. submissions.Select(submission => new WorkflowHandle(client, null, submission.Request.Namespace))];
     }
 
     private static Submission ForRow(Submission submission)

@@ -34,10 +34,6 @@ internal static partial class RegistrationLog
         + "registration here: AddRemoteTasks<{Type}>(), with its suffix if it has one")]
     public static partial void NameShared(ILogger log, string method, string tool, string type);
 
-    /// <summary>A workflow method was enqueued with <c>KeyRule.Replace</c>, which doesn't stop a run that has started.</summary>
-    [LoggerMessage(2325, LogLevel.Warning, "{Reason}")]
-    public static partial void RunNotReplaced(ILogger log, string reason);
-
     /// <summary>The worker has options for a pool in which it has no handlers. Check the pool's name.</summary>
     [LoggerMessage(2327, LogLevel.Warning, "There are options for the pool '{Pool}', but this program has handlers only in these: {Pools}")]
     public static partial void PoolNotServed(ILogger log, string pool, string pools);

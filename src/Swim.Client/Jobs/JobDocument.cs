@@ -54,16 +54,14 @@ internal static class JobDocument
     /// <exception cref="ArgumentException">An option is out of range, or an argument cannot be passed as JSON.</exception>
     public static Submission Encode(
         JobCall call, JobOptions options, ValueJson json, HandlerLookup handlers, int defaultAttempts = DefaultAttempts) =>
-        Encode(call, handlers.Find(call.Target), options, json, handlers, defaultAttempts);
+        Encode(call, handlers.Find(call.Target), options, json, defaultAttempts);
 
     /// <summary>Encodes a job whose handler has already been looked up.</summary>
     public static Submission Encode(
-        JobCall call, HandlerBinding handler, JobOptions options, ValueJson json, HandlerLookup handlers,
-        int defaultAttempts = DefaultAttempts)
+        JobCall call, HandlerBinding handler, JobOptions options, ValueJson json, int defaultAttempts = DefaultAttempts)
     {
         var target = new JobTarget(handler.Task.Name, handler.Task.Aliases, handler.Task.IsWorkflow, handler.Task.NeedsMajority);
         if (FindOptionsError(target, options) is { } error) throw new ArgumentException(error, nameof(options));
-        if (FindWarning(target, options) is { } warning) handlers.WarnOfReplace(warning);
         var wait = WaitOf(options);
         var arguments = JobArguments.Of(handler, call.Values, json, wait is null ? null : DueMember);
         var shape = ShapeOf(json.Options, arguments, options, wait?.Field, defaultAttempts);
@@ -82,8 +80,7 @@ internal static class JobDocument
         var arguments = JobArguments.OfNamed(json, wait is null ? null : DueMember);
         if (!arguments.IsWithinLimit) throw new ArgumentException(JobArguments.DescribeTooLarge(target.Name));
         var template = TemplateOf(target, handler: null, arguments, ShapeOf(json: null, arguments, options, wait?.Field, DefaultAttempts));
-        var job = SubmissionOf(target, template, arguments, options, wait?.Value);
-        return FindWarning(target, options) is { } warning ? job with { Warnings = [warning] } : job;
+        return SubmissionOf(target, template, arguments, options, wait?.Value);
     }
 
     /// <summary>
@@ -151,12 +148,6 @@ internal static class JobDocument
         .With("retry", RetryOf(options, options.Attempts))
         .With("timeout_ms", DocumentSyntax.Milliseconds(options.Timeout))
         .With("use_handler_settings", true);
-
-    private static string? FindWarning(JobTarget target, JobOptions options) =>
-        target.IsWorkflow && options.IfKeyExists == KeyRule.Replace && WaitOf(options) is null
-            ? $"KeyRule.Replace doesn't stop a run of {target.Name} that has started, even while it sleeps: the new run waits behind it. "
-                + "To stop the old run, call CancelByKeyAsync before you enqueue."
-            : null;
 
     private static bool HasTimeout(SwimTaskAttribute task) => !string.IsNullOrWhiteSpace(task.Timeout);
 

@@ -17,7 +17,7 @@ public enum KeyRule
 
     /// <summary>
     /// The new job replaces an existing job that hasn't started or is waiting for a retry. A running job isn't interrupted, and the new job
-    /// runs after it.
+    /// runs after it. A workflow method that has started is cancelled.
     /// </summary>
     Replace = 3,
 }

@@ -41,7 +41,6 @@ internal static partial class JobRequestReader
         [nameof(JobOptions.ConcurrencyKey)] = "concurrency_key",
         ["KeyRule.Replace"] = "IF_KEY_EXISTS_REPLACE",
         ["FindAsync"] = "FindWorkflow",
-        ["CancelByKeyAsync"] = "CancelByKey",
     };
 
     /// <summary>Throws an API error if the request is invalid. The caller must have reserved the memory for parsing.</summary>
@@ -65,7 +64,7 @@ internal static partial class JobRequestReader
         submission.CallIsNew = request.CallIsNew;
         submission.Ack = request.Ack;
         submission.KeyIsCustom = job.HasBusinessKey && !request.KeyIsGenerated && GeneratedKeyFormat.Matches(request.Key);
-        return job with { Warnings = [.. job.Warnings.Select(WithApiNames)] };
+        return job;
     }
 
     private static Submission Encode(EnqueueJobRequest request)

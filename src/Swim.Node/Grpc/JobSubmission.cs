@@ -21,9 +21,7 @@ internal sealed partial class JobSubmission(WorkflowsService service, WorkflowCo
             job = JobRequestReader.Read(request, nowMs);
         try
         {
-            var response = await service.SubmitWorkflow(job.Request, context).ConfigureAwait(false);
-            response.Warnings.Add(job.Warnings);
-            return response;
+            return await service.SubmitWorkflow(job.Request, context).ConfigureAwait(false);
         }
         catch (RpcException rejection)
             when (job.HasBusinessKey && ApiErrors.ErrorOf(rejection) is { Code: SwimErrorCodes.KeyTaken, HasHolder: true } keyTaken)

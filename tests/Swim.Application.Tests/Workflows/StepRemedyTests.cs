@@ -142,13 +142,14 @@ public sealed class StepRemedyTests : IDisposable
         Assert.Equal(("flaky 1,flaky 1", WorkflowState.Succeeded), (Done, await run.StateAsync()));
     }
 
-    [Theory, InlineData(true, "new"), InlineData(false, "old,new")]
-    public async Task A_sleeping_method_is_replaced_by_cancelling_its_key(bool cancels, string sent)
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_sleeping_method_is_replaced_and_compensated(bool cancels)
     {
         foreach (var text in new[] { "old", "new" })
         {
             var reminder = Scripted.Child(async wf =>
             {
+                await wf.CallAsync((Tools t) => t.Note("book"), undo: t => t.Note("release"));
                 await wf.DelayAsync(Hour);
                 await wf.CallAsync((Tools t) => t.Note(text));
             });
@@ -160,8 +161,7 @@ public sealed class StepRemedyTests : IDisposable
 
         await _cluster.AdvanceAsync(3 * Hour);
 
-        Assert.Equal(sent, Done);
-        Assert.Single(_log.All, static line => line.Text.Contains("call CancelByKeyAsync", StringComparison.Ordinal));
+        Assert.Equal("book,release,book,new", Done);
     }
 
     [Fact]

@@ -144,12 +144,6 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
         return new HandlerBinding(call.Task!, call.Inputs, IsLocal: false) { Marks = new HandlerMarks(call.Inputs, call.Method) };
     }
 
-    /// <summary>Warns, once for each reason, that a job doesn't replace the run that has its key.</summary>
-    public void WarnOfReplace(string reason)
-    {
-        if (_loggedWarnings.TryAdd(reason, true)) RegistrationLog.RunNotReplaced(log, reason);
-    }
-
     private void WarnOfOtherClass(string reason)
     {
         if (_loggedWarnings.TryAdd(reason, true)) RegistrationLog.OtherClassRuns(log, reason);

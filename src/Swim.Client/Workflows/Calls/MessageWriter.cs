@@ -126,7 +126,7 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
         if (FindValueError(options) is { } error) throw new InvalidValueException(name, error);
         try
         {
-            return JobDocument.Encode(call, handler, options, steps.Json, environment.Handlers.Lookup);
+            return JobDocument.Encode(call, handler, options, steps.Json);
         }
         catch (ArgumentException invalid) when (invalid.Message.StartsWith(JobArguments.DescribeTooLarge(name), StringComparison.Ordinal))
         {

@@ -92,7 +92,7 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
 
     // Returns true if `later` replaces `job`. `newcomer` is the workflow that a call has just stored, if any. A workflow whose key isn't
     // reusable is superseded only by one that was stored after it, because its own call ignored these rules.
-    private static bool Supersedes(WorkflowCells later, WorkflowCells job, WorkflowCells? newcomer)
+    private bool Supersedes(WorkflowCells later, WorkflowCells job, WorkflowCells? newcomer)
     {
         // Both sides of a partition have stored the same call. The rule for conflicting submissions cancels one copy, so this rule must not
         // cancel the other.
@@ -103,6 +103,11 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
 
         // A minority has stored `later`, and the majority may have started `job`. Under the other rules, `later` is the one that yields.
         if (later.IsKeyGuarded && (!replaces || (later.AwaitsKey && !job.AwaitsKey))) return false;
+
+        // A workflow method may sleep for months, so it is stopped instead of awaited. A run that enqueues its own replacement finishes.
+        if (replaces && job is { Method: not null, HasStarted: true } && later.Submission.Options!.ChainStart == default
+            && store.System.Level.IsActive(ClusterVersion.V7))
+            return true;
 
         // A workflow method with a committed journal entry may have acknowledged signals, so a mere duplicate doesn't replace it.
         return job.HasStarted ? job.AwaitsRetry && replaces : !later.HasStarted && (replaces || !job.HasCommittedEntry);
