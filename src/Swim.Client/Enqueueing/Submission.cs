@@ -28,9 +28,6 @@ internal sealed record Submission(SubmitWorkflowRequest Request)
     /// </summary>
     public bool HasBusinessKey { get; init; }
 
-    /// <summary>Gets the warnings that the client found while it wrote the document.</summary>
-    public IReadOnlyList<string> Warnings { get; init; } = [];
-
     /// <summary>
     /// Gets the headers from the call's options. <c>EnqueueHooks</c> adds them to the request, together with the application's headers.
     /// </summary>
@@ -76,7 +73,9 @@ internal sealed record Submission(SubmitWorkflowRequest Request)
         if (needsKey) request.IdempotencyKey = suggestions?.TryTake(request.Namespace) ?? environment.NewKeyIn(request.Namespace);
         var asksForKey = needsKey && suggestions is not null && !request.SuggestKey;
         request.SuggestKey |= asksForKey;
-        if (request.HasKeyRule && request.CallId.Length == 0)
+
+        // With the default rule, the call ID keeps a retry from storing a second job if the first has been cancelled in the meantime.
+        if (request.CallId.Length == 0 && (request.HasKeyRule || !(needsKey || HasOutboxKey || HasGeneratedKey)))
         {
             request.CallId = CallIds.Generate(environment);
             request.CallIsNew = true;
@@ -99,7 +98,7 @@ internal sealed record Submission(SubmitWorkflowRequest Request)
             IsExisting = submitted.Existing && !HasGeneratedKey,
             Acked = submitted.Acked,
             IsKeyUnconfirmed = submitted.KeyUnconfirmed,
-            Warnings = submitted.Warnings.Count == 0 ? Warnings : [.. Warnings, .. submitted.Warnings],
+            Warnings = [.. submitted.Warnings],
         };
 
     /// <summary>Returns an error message if the text isn't a valid job key. Returns null if it is valid or null.</summary>
