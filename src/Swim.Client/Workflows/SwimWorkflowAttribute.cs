@@ -50,13 +50,14 @@ public sealed class SwimWorkflowAttribute(string name) : Attribute
     public int Version { get; set; } = 1;
 
     /// <summary>
-    /// Gets or sets a value indicating whether each request that the method handles is a separate piece of work. The default is
-    /// <see langword="true"/>.
+    /// Gets or sets a value indicating whether each request and signal that the method handles is a separate piece of work. The default
+    /// is <see langword="true"/>.
     /// </summary>
     /// <remarks>
-    /// If this is <see langword="false"/>, the steps of a request belong to the run, like those of an ordinary signal. They have the run's
-    /// headers, and are compensated only with the run. An unexpected exception in a request's handler blocks the run, which keeps the
-    /// request until you deploy a fix. See docs/guide/entities.md.
+    /// If this is <see langword="false"/>, the steps of handlers belong to the run. They have the run's headers, and are compensated only
+    /// with the run. Any exception in a signal's handler is thrown from <c>WaitUntilAsync</c>. An unexpected exception in a request's
+    /// handler blocks the run, which keeps the request until you deploy a fix. An open run keeps the rule for signals that applied when it
+    /// registered its first signal handler, and a run that started before version 0.8 never isolates them. See docs/guide/entities.md.
     /// </remarks>
     public bool IsolateRequests { get; set; } = true;
 

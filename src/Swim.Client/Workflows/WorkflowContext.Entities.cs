@@ -23,8 +23,10 @@ public sealed partial class WorkflowContext
     /// <param name="line">The caller's line number, for diagnostics. The compiler supplies this value.</param>
     /// <remarks>
     /// Handlers run only while the method is in <c>WaitUntilAsync</c>. They run one at a time, in the order in which Swim stored their
-    /// signals. A handler's exception is thrown from <c>WaitUntilAsync</c>. A second handler for the same name blocks the run. See
-    /// docs/guide/entities.md.
+    /// signals. If a handler throws <see cref="TaskFailedException"/> or <see cref="StepFailedException"/>, its steps are compensated, the
+    /// error is logged, and the method continues. The steps of a successful handler are never compensated. To change these two rules, see
+    /// <see cref="SwimWorkflowAttribute.IsolateRequests"/>. Any other exception is thrown from <c>WaitUntilAsync</c>. A second handler for
+    /// the same name blocks the run. See docs/guide/entities.md.
     /// </remarks>
     /// <example>
     /// <code>
@@ -50,10 +52,12 @@ public sealed partial class WorkflowContext
     {
         ArgumentNullException.ThrowIfNull(@event);
         ArgumentNullException.ThrowIfNull(handler);
-        _run.Signals.Add(new SignalHandler<T>(@event, new(file, line), (payload, _) => handler(payload)));
+        _run.Signals.Add(new SignalHandler<T>(
+            @event, new(file, line),
+            (payload, run) => run.HasOwnScope ? _run.Replies.HandleSignalAsync(run, handler, payload) : handler(payload)));
     }
 
-    /// <summary>Registers a handler that treats each signal like a request, so that a failure affects only that signal.</summary>
+    /// <summary>Registers a handler that skips a signal after any exception, even one that would block the run.</summary>
     /// <typeparam name="T">The type of the signal's payload.</typeparam>
     /// <param name="event">The signal to handle.</param>
     /// <param name="handler">The handler. Like the rest of the workflow method, it must be deterministic.</param>
@@ -61,7 +65,8 @@ public sealed partial class WorkflowContext
     /// <param name="line">The caller's line number, for diagnostics. The compiler supplies this value.</param>
     /// <remarks>
     /// If the handler fails, its steps are compensated, the error is logged, and the method continues with the next signal. If the handler
-    /// succeeds, its steps are never compensated, even if the run fails later. See docs/guide/entities.md.
+    /// succeeds, its steps are never compensated, even if the run fails later. That applies even if
+    /// <see cref="SwimWorkflowAttribute.IsolateRequests"/> is <see langword="false"/>. See docs/guide/entities.md.
     /// </remarks>
     public void OnIsolated<T>(
         SwimEvent<T> @event, Func<T, Task> handler, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0)
@@ -69,16 +74,10 @@ public sealed partial class WorkflowContext
         ArgumentNullException.ThrowIfNull(@event);
         ArgumentNullException.ThrowIfNull(handler);
         _run.Signals.Add(new SignalHandler<T>(
-            @event, new(file, line), (payload, run) => _run.Replies.HandleAsync(run, () => RunAsync(payload)))
+            @event, new(file, line), (payload, run) => _run.Replies.HandleSignalAsync(run, handler, payload))
         {
             HasOwnScope = true,
         });
-
-        async Task<object?> RunAsync(T payload)
-        {
-            await handler(payload).ConfigureAwait(true);
-            return null;
-        }
     }
 
     /// <summary>Registers the handler for a request. The handler's return value is the reply.</summary>

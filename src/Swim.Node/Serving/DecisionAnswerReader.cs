@@ -61,6 +61,8 @@ internal sealed class DecisionAnswerReader(WorkflowCompiler compiler, StepDocume
                 UsedInputTimes = answer.UsedInputTimes,
                 Grants = [.. answer.Grants],
                 Sensitive = SensitivePaths.Union("", answer.Sensitive),
+                CompensatesAbandoned = answer.CompensatesAbandoned,
+                IsolatesSignals = answer.IsolatesSignals,
             }.Encode();
             CheckTotal(output.Length);
             return (output, null);

@@ -16,6 +16,7 @@ internal static class JournalMapping
         Inputs = { request.Inputs.Select(ToProto) },
         Needs = request.MinVersion,
         DiscardedStep = request.DiscardedStep,
+        MayIsolate = request.MayIsolate,
     };
 
     public static V1.JournalPage ToProto(JournalPage page) =>
@@ -71,6 +72,7 @@ internal static class JournalMapping
         Commands = { decision.Commands.Select(ToProto) },
         Version = decision.Version,
         Needs = decision.MinVersion,
+        IsolatesSignals = decision.IsolatesSignals,
     };
 
     private static V1.DecisionInput ToProto(DecisionInput input) => new()

@@ -33,7 +33,7 @@ internal sealed class HandRun
 
     public HandRun(
         int nodes = 1, string document = Document, int replicas = 3, long memoryBytes = MemoryShares.Unbounded,
-        ForgettingOptions? forgetting = null, int absent = 0, string key = "k")
+        ForgettingOptions? forgetting = null, int absent = 0, string key = "k", bool raisesLevel = false)
     {
         Cluster = new KernelCluster(
             nodes, replicas: replicas, absent: absent, forgetting: forgetting,
@@ -43,12 +43,21 @@ internal sealed class HandRun
         };
         for (var node = 1; node <= nodes - absent; node++) Connect(node);
         Cluster.RunFor(3_000);
+        if (raisesLevel)
+        {
+            Assert.IsType<LevelAccepted>(Cluster.Ask(1, new RaiseLevelCommand(ClusterVersion.V7)));
+            Cluster.RunFor(3_000);
+        }
+
         Id = Assert.IsType<Submitted>(Cluster.Ask(1, KernelCluster.Submission(document, key))).Id;
     }
 
     public KernelCluster Cluster { get; }
 
     public WorkflowId Id { get; }
+
+    /// <summary>Whether the answers are those of a worker that isolates signals and abandoned calls. One of version 0.7 doesn't.</summary>
+    public bool Isolates { get; set; }
 
     public RunStatus Status => Assert.IsType<RunStatus>(Cluster.Ask(1, new RunStatusCommand("default", Id)));
 
@@ -88,7 +97,9 @@ internal sealed class HandRun
 
     public string Decide(Given given, params DecisionCommand[] commands)
     {
-        End(given, AttemptOutcomeKind.Succeeded, new DecisionAnswer(Steps, commands).Encode(), TaskFailure.None);
+        var isolates = Isolates && given.Request.MayIsolate;
+        var answer = new DecisionAnswer(Steps, commands) { CompensatesAbandoned = isolates, IsolatesSignals = isolates };
+        End(given, AttemptOutcomeKind.Succeeded, answer.Encode(), TaskFailure.None);
         return string.Join(", ", given.Request.Inputs.Select(
             static input => $"{input.Kind} {input.Step} {Encoding.UTF8.GetString(input.Json.Span)}{input.Code}".Trim()));
     }

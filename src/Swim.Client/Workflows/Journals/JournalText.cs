@@ -21,8 +21,11 @@ internal static class JournalText
     /// <summary>The format that adds the <c>Reply</c> and <c>Continue</c> commands.</summary>
     public const int FormatWithChains = 3;
 
-    /// <summary>The newest format, which adds the <c>Send</c> command and the times of inputs.</summary>
-    public const int NewestFormat = 4;
+    /// <summary>The format that adds the <c>Send</c> command and the times of inputs.</summary>
+    public const int FormatWithMessages = 4;
+
+    /// <summary>The newest format, which records that a run isolates its signals.</summary>
+    public const int NewestFormat = 5;
 
     private const string FormatField = "swim_journal";
     private const string RewriteAdvice = "Write it with 'swim journal ID'.";

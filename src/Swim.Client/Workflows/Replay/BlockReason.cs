@@ -185,7 +185,7 @@ internal sealed record BlockReason(string Code, string Message, Exception? Cause
         $"The time at {location} is -1 ms, which may be Timeout.InfiniteTimeSpan or a deadline that has just passed. "
         + $"Pass TimeSpan.MaxValue for no end, or the deadline itself. {DeployAdvice}");
 
-    // Error: WORKER_TOO_OLD (blocked run). The run needs a newer `Version` of the method than any worker has.
+    // Error: WORKER_TOO_OLD (blocked run). The run needs a newer `Version` of the method, or a newer release of Swim, than any worker has.
     // Remedy: Deploy that version or a later one.
     public static BlockReason TooOld(string method, int version, int needs) => new(
         "WORKER_TOO_OLD",

@@ -1,7 +1,7 @@
 namespace Swim.Client.Workflows.Replay;
 
 /// <summary>Represents the handling of one signal or request, from the start of its handler until that has finished.</summary>
-internal sealed class HandlerRun(SignalHandler handler, Step wait)
+internal sealed class HandlerRun(SignalHandler handler, Step wait, bool isolatesSignals)
 {
     private static readonly AsyncLocal<HandlerRun?> Ambient = new();
 
@@ -12,7 +12,21 @@ internal sealed class HandlerRun(SignalHandler handler, Step wait)
     public Step Wait => wait;
 
     /// <summary>Gets whether the handler's steps get the signal's headers, and are compensated if the handler fails.</summary>
-    public bool HasOwnScope => handler.HasOwnScope;
+    public bool HasOwnScope => handler.HasOwnScope || (handler.IsPlain && isolatesSignals);
+
+    /// <summary>
+    /// Gets whether an unexpected exception drops the signal. An ordinary signal blocks the run instead, because no sender could repeat it.
+    /// </summary>
+    public bool IsDroppedAfterBug => handler.HasOwnScope;
+
+    /// <summary>Gets or sets whether the handler has made a call with a compensation.</summary>
+    public bool HasCompensation { get; set; }
+
+    /// <summary>
+    /// Gets whether the journal must record the handler's success. An ordinary signal needs that only to keep its effects, and a reply
+    /// would limit how far a manual retry can rewind.
+    /// </summary>
+    public bool NeedsReply => !handler.IsPlain || HasCompensation;
 
     /// <summary>Gets the handler's task. Until the handler awaits something, this is a completed task.</summary>
     public Task Task { get; private set; } = Task.CompletedTask;

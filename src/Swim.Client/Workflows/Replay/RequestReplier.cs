@@ -9,6 +9,13 @@ namespace Swim.Client.Workflows.Replay;
 /// </summary>
 internal sealed class RequestReplier(StepTable steps, WorkflowScheduler scheduler, StepWarnings warnings)
 {
+    /// <summary>Runs the handler of a signal, which has no result, like that of a request.</summary>
+    public Task HandleSignalAsync<T>(HandlerRun run, Func<T, Task> handler, T payload) => HandleAsync<object?>(run, async () =>
+    {
+        await handler(payload).ConfigureAwait(true);
+        return null;
+    });
+
     /// <summary>
     /// Runs the handler and adds the reply. A step failure or <c>TaskFailedException</c> becomes an error reply. Any other exception also
     /// propagates from <c>WaitUntilAsync</c>.
@@ -36,7 +43,7 @@ internal sealed class RequestReplier(StepTable steps, WorkflowScheduler schedule
             throw;
         }
 
-        if (!run.IsAborted) steps.Draft.Reply(run.Wait, Write(reply, run.Wait));
+        if (run is { IsAborted: false, NeedsReply: true }) steps.Draft.Reply(run.Wait, Write(reply, run.Wait));
     }
 
     // A replay serializes the value too, because a getter or a lazy query in it may change the method's state.

@@ -17,6 +17,9 @@ internal abstract class SignalHandler(string name, SourceLine source)
     /// <summary>Gets whether each signal is handled like a request: it gets a reply, and has its own headers and compensations.</summary>
     public bool HasOwnScope { get; init; }
 
+    /// <summary>Gets whether this handles an ordinary signal, whose scope depends on <see cref="SignalLoop.IsolatesSignals"/>.</summary>
+    public bool IsPlain => !IsRequest && !HasOwnScope;
+
     /// <summary>Creates the step that waits for the next signal.</summary>
     public abstract Step NewWait(DateTimeOffset? deadline, bool isPoll);
 

@@ -32,9 +32,16 @@ internal sealed class SignalLoop(StepTable steps, WorkflowScheduler scheduler)
     /// <summary>Gets whether the method may have changed something that <see cref="Advance"/> hasn't processed yet.</summary>
     public bool HasWork { get; private set; }
 
+    /// <summary>Gets or sets whether ordinary signals have their own scopes. The journal stores this, and it never turns off.</summary>
+    public bool IsolatesSignals { get; set; }
+
+    /// <summary>Gets or sets whether the current decision turns on <see cref="IsolatesSignals"/> if it adds the first handler.</summary>
+    public bool MayIsolateSignals { get; set; }
+
     public void Add(SignalHandler handler)
     {
         if (!scheduler.CheckCaller()) return;
+        IsolatesSignals |= MayIsolateSignals && handler.IsPlain && !_handlers.Exists(static other => other.IsPlain);
         if (_handlers.Find(other => other.Name == handler.Name) is { } first) scheduler.Block(BlockReason.SecondHandler(first, handler));
         else _handlers.Add(handler);
     }
@@ -127,7 +134,7 @@ internal sealed class SignalLoop(StepTable steps, WorkflowScheduler scheduler)
         _waits.Remove(index);
 
         // The handler counts as running from its first statement.
-        _running = new HandlerRun(_handlers[index], wait);
+        _running = new HandlerRun(_handlers[index], wait, IsolatesSignals);
         _running.Start();
         return true;
     }

@@ -82,6 +82,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
                 Options = options,
                 InputJson = input,
             };
+            if (call.Undo is not null) HandlerRun.Current?.HasCompensation = true;
             return TryOpen(step, document, cancel) ? step.Task : Never<T>();
         }
         catch (Exception exception) when (EndCommands.FailureOf(exception) is null)

@@ -45,8 +45,8 @@ internal sealed partial class StepWarnings(WorkflowInstance run, ILogger log)
         Write(() => HandlerFailed(log, Workflow, wait.Name, wait.EventId, wait.Source, reason));
 
     /// <summary>
-    /// The handler of a <see href="docs/guide/entities.md#reply-to-a-request">request</see> threw an unexpected exception, or an isolated
-    /// signal handler failed. The run continues.
+    /// The handler of a <see href="docs/guide/entities.md#reply-to-a-request">request</see> threw an unexpected exception, or a signal
+    /// handler failed. The run continues.
     /// </summary>
     [LoggerMessage(2125, LogLevel.Error,
         "Run {Workflow} couldn't handle '{Signal}' with ID {EventId} at {Source}. The handler's steps are compensated, and the run "

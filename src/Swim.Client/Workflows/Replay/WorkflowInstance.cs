@@ -135,6 +135,8 @@ internal sealed class WorkflowInstance
         }
 
         Versions.DecisionVersion = stored.Version;
+        Signals.MayIsolateSignals = false;
+        Signals.IsolatesSignals |= stored.IsolatesSignals;
         var draft = Apply(stored.TimeUnixMs, stored.Inputs, stored, rejected: null);
         if (Scheduler.BlockReason is null && DecisionMatcher.Bind(draft, stored) is { } difference)
             Scheduler.Block(BlockReason.Mismatch(difference, Method.Origin, Math.Max(Method.Version, stored.Version) + 1L));
@@ -149,6 +151,7 @@ internal sealed class WorkflowInstance
     public DecisionAnswer Decide(DecisionRequest request, RejectedSignal? rejected = null)
     {
         Versions.DecisionVersion = Method.Version;
+        Signals.MayIsolateSignals = request.MayIsolate && !Method.Settings.KeepsRequestsInRun;
         rejected ??= request.DiscardedStep > 0 ? RejectedSignal.Discarded(request.DiscardedStep) : null;
         var draft = Apply(request.TimeUnixMs, request.Inputs, stored: null, rejected);
         if (draft.HandlerFailure is var (handler, thrown) && Scheduler.BlockReason?.Cause is { } cause
@@ -161,6 +164,8 @@ internal sealed class WorkflowInstance
         answer.Version = Method.Version;
         answer.Grants.Add(Method.Grants);
         answer.Sensitive = Marks.Paths;
+        answer.CompensatesAbandoned = request.MayIsolate;
+        answer.IsolatesSignals = Signals.IsolatesSignals;
         if (Marks.Mask is { } mask)
         {
             foreach (var command in answer.Commands) command.Message = mask.HideInText(command.Message);

@@ -71,7 +71,7 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
         await Watchdog.RunAsync(instance, () => answer = instance.Decide(task.Decide)).ConfigureAwait(false);
 
         // The exception has ended this instance, so the decision is made again from a replay, without the request.
-        if (instance.FaultyHandler is { HasOwnScope: true, Wait: var wait }
+        if (instance.FaultyHandler is { IsDroppedAfterBug: true, Wait: var wait }
             && instance.Scheduler.BlockReason!.Cause is { } bug and not OutOfMemoryException)
         {
             instance = await CatchUpAsync(null, task, journal, stop).ConfigureAwait(false);
@@ -232,6 +232,7 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
             Inputs = { task.Decide.Inputs },
             Commands = { answer.Commands },
             Version = answer.Version,
+            IsolatesSignals = answer.IsolatesSignals,
         };
         return await ReplayAsync(replayed, [latest]).ConfigureAwait(false);
     }

@@ -32,7 +32,15 @@ internal sealed record Decision(ulong Id, long TimeMs, IReadOnlyList<DecisionInp
         .Then(
             static decision => decision.Sensitive.Length > 0,
             static (ref to, decision) => to.Write(decision.Sensitive),
-            static (ref from, decision) => decision with { Sensitive = from.ReadText() });
+            static (ref from, decision) => decision with { Sensitive = from.ReadText() })
+        .Then(
+            static decision => decision.CompensatesAbandoned,
+            static (ref to, decision) => to.Write(decision.CompensatesAbandoned),
+            static (ref from, decision) => decision with { CompensatesAbandoned = from.ReadBoolean() })
+        .Then(
+            static decision => decision.IsolatesSignals,
+            static (ref to, decision) => to.Write(decision.IsolatesSignals),
+            static (ref from, decision) => decision with { IsolatesSignals = from.ReadBoolean() });
 
     /// <summary>The version of the workflow method that made the decision. Zero stands for 1.</summary>
     public int Version { get; init; }
@@ -42,6 +50,12 @@ internal sealed record Decision(ulong Id, long TimeMs, IReadOnlyList<DecisionInp
 
     /// <summary>The run's sensitive paths, if this decision has added any.</summary>
     public string Sensitive { get; init; } = "";
+
+    /// <summary>True in the first decision of a run that compensates the calls that succeed after the method has abandoned them.</summary>
+    public bool CompensatesAbandoned { get; init; }
+
+    /// <summary>True in the decision from which on a failure in a signal's handler affects only that signal.</summary>
+    public bool IsolatesSignals { get; init; }
 
     public static void Write(ref MessagePackWriter writer, Decision decision) => Form.Write(ref writer, decision);
 

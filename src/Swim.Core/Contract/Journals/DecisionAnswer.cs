@@ -43,7 +43,15 @@ internal sealed record DecisionAnswer(IReadOnlyList<byte[]> Documents, IReadOnly
         .Then(
             static answer => answer.Sensitive.Length > 0,
             static (ref to, answer) => to.Write(answer.Sensitive),
-            static (ref from, answer) => answer with { Sensitive = from.ReadText() });
+            static (ref from, answer) => answer with { Sensitive = from.ReadText() })
+        .Then(
+            static answer => answer.CompensatesAbandoned,
+            static (ref to, answer) => to.Write(answer.CompensatesAbandoned),
+            static (ref from, answer) => answer with { CompensatesAbandoned = from.ReadBoolean() })
+        .Then(
+            static answer => answer.IsolatesSignals,
+            static (ref to, answer) => to.Write(answer.IsolatesSignals),
+            static (ref from, answer) => answer with { IsolatesSignals = from.ReadBoolean() });
 
     /// <inheritdoc cref="Decision.Version"/>
     public int Version { get; init; }
@@ -59,6 +67,12 @@ internal sealed record DecisionAnswer(IReadOnlyList<byte[]> Documents, IReadOnly
 
     /// <summary>The sensitive paths of the values that the method has used so far.</summary>
     public string Sensitive { get; init; } = "";
+
+    /// <summary>True if the worker asks for <see cref="Decision.CompensatesAbandoned"/>. Only the first decision counts.</summary>
+    public bool CompensatesAbandoned { get; init; }
+
+    /// <summary>True if the worker handles each of the run's signals like a request.</summary>
+    public bool IsolatesSignals { get; init; }
 
     /// <summary>True if the method finishes its run in order to continue as a new run.</summary>
     public bool ContinuesAsNew => Commands is [.., { Kind: CommandKind.Continue }, { Kind: CommandKind.Return }];

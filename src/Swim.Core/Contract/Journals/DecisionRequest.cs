@@ -31,13 +31,20 @@ internal sealed record DecisionRequest(ulong Id, ulong After, long TimeMs, IRead
         .Then(
             static request => request.DiscardedStep != 0,
             static (ref to, request) => to.Write(request.DiscardedStep),
-            static (ref from, request) => request with { DiscardedStep = from.ReadIndex() });
+            static (ref from, request) => request with { DiscardedStep = from.ReadIndex() })
+        .Then(
+            static request => request.MayIsolate,
+            static (ref to, request) => to.Write(request.MayIsolate),
+            static (ref from, request) => request with { MayIsolate = from.ReadBoolean() });
 
     /// <inheritdoc cref="Decision.MinVersion"/>
     public int MinVersion { get; init; }
 
     /// <summary>The wait whose signal an operator has discarded after it was received, or 0. Its handler must be aborted.</summary>
     public int DiscardedStep { get; init; }
+
+    /// <summary>True if the run may compensate its signals and its abandoned calls separately. Older runs keep their rules.</summary>
+    public bool MayIsolate { get; init; }
 
     public static void Write(ref MessagePackWriter writer, DecisionRequest request) => Form.Write(ref writer, request);
 

@@ -178,18 +178,21 @@ public sealed class ConditionTests
     }
 
     [Fact]
-    public async Task A_failure_in_a_handler_fails_the_run()
+    public async Task A_failure_in_a_handler_affects_only_its_signal()
     {
         await using var cluster = Start();
-        var run = await cluster.RunAsync(static wf =>
+        var run = await cluster.RunForTextAsync(static async wf =>
         {
-            wf.On(Number, _ => wf.CallAsync((Tools tools) => tools.Flaky(1)));
-            return wf.WaitUntilAsync(static () => false);
+            var sum = 0;
+            wf.On(Number, async number => sum += number * await wf.CallAsync((Tools tools) => tools.Flaky(1)));
+            await wf.WaitUntilAsync(() => sum > 0);
+            return $"{sum}";
         });
 
         await run.SignalAsync(Number, 1);
+        await run.SignalAsync(Number, 2);
 
-        Assert.Equal("DOWN", (await run.EndAsync()).Tasks[0].Error.Code);
+        Assert.Equal("2", await run.ResultAsync<string>());
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using Swim.Client.Workflows;
+using Swim.Client.Workflows.Journals;
 using Swim.Cluster.Tests;
 using Swim.Cluster.Tests.OwnCode;
 using static System.TimeSpan;
@@ -139,11 +140,13 @@ public sealed class RequestScopeTests
         Assert.Equal(["open", "charge large", "reserve large"], cluster.Effects().Done);
     }
 
-    [Theory, InlineData(true, "charge good,reserve good,charge bug,reserve bug,release bug,refund bug")]
-    [InlineData(false, "charge good,reserve good,release good,refund good")]
-    public async Task A_signal_has_its_own_compensations_only_if_its_handler_is_isolated(bool isIsolated, string effects)
+    [Theory, InlineData(1, true, "bug", "charge bug,reserve bug,release bug,refund bug")]
+    [InlineData(1, false, "fail", "charge fail,reserve fail,fail,release fail,refund fail")]
+    [InlineData(3, false, "child", "charge child,reserve child,release child,refund child")]
+    public async Task A_failed_signal_is_compensated_and_listed_and_the_others_are_kept(
+        int nodes, bool isIsolated, string failing, string effects)
     {
-        await using var cluster = MethodCluster.Start();
+        await using var cluster = MethodCluster.Start(new() { Nodes = nodes });
         var run = await cluster.RunAsync(
             wf =>
             {
@@ -154,13 +157,44 @@ public sealed class RequestScopeTests
             name: $"isolated {isIsolated}");
 
         await run.SignalAsync(Ordered, "good");
-        if (isIsolated) await run.SignalAsync(Ordered, "bug");
+        await run.SignalAsync(Ordered, failing, "bad");
+        await run.SignalAsync(Ordered, "last");
         await cluster.AdvanceAsync(FromMinutes(1));
         Assert.Equal(WorkflowState.Running, await run.StateAsync());
         await run.CancelAsync();
         await cluster.AdvanceAsync(FromMinutes(1));
 
-        Assert.Equal(effects, string.Join(',', cluster.Effects().Done));
+        Assert.Equal($"charge good,reserve good,{effects},charge last,reserve last", string.Join(',', cluster.Effects().Done));
+        var failed = await cluster.Client.ListStepsAsync(new() { WorkflowId = run.Id, Failed = true });
+        Assert.Single(failed.Steps, static step => step.Name == Ordered.Name);
+    }
+
+    [Fact]
+    public async Task A_failed_signal_fails_a_run_that_does_not_isolate_it_and_a_replay_keeps_that_rule()
+    {
+        await using var cluster = MethodCluster.Start(more: static swim => swim.AddWorkflows<InRun>());
+        var name = Scripted.Child(static wf =>
+        {
+            wf.On(Ordered, order => BuyAsync(wf, order));
+            return wf.WaitUntilAsync(static () => false);
+        });
+        var run = await cluster.Client.EnqueueAsync<InRun>(s => s.RunAsync(name));
+
+        await run.SignalAsync(Ordered, "good");
+        await run.SignalAsync(Ordered, "fail");
+
+        Assert.Equal("DOWN", (await run.EndAsync()).Tasks[0].Error.Code);
+        Assert.Equal(["release fail", "refund fail", "release good", "refund good"], cluster.Effects().Done.TakeLast(4));
+        var journal = await JournalDownloader.ReadAsync(cluster.Client, "", run.Id, default);
+        Assert.DoesNotContain(journal.Decisions, static decision => decision.IsolatesSignals);
+
+        // The journal is the same as that of an older release, so code with the default setting must replay it.
+        var path = Path.GetTempFileName();
+        journal.Run.Tool = "workflows:scripted";
+        await File.WriteAllTextAsync(path, JournalText.Write(journal, isIndented: false));
+        var problems = await new SwimReplay(static swim => swim.AddWorkflows<Scripted>().AddTasks<Tools>()).CheckFileAsync(path);
+        File.Delete(path);
+        Assert.Empty(problems);
     }
 
     [Theory, InlineData(false), InlineData(true)]
@@ -198,12 +232,14 @@ public sealed class RequestScopeTests
     [Theory, InlineData("bug"), InlineData("reject"), InlineData("early bug"), InlineData("early reject"), Trait("Speed", "Slow")]
     public async Task An_operator_can_discard_a_signal_whose_handler_has_blocked_or_failed_the_run(string order)
     {
-        await using var app = await TestApp.NodeAsync(static swim => Scripted.AddTo(swim, new Effects()));
+        await using var app = await TestApp.NodeAsync(static swim => Scripted.AddTo(swim.AddWorkflows<InRun>(), new Effects()));
         Scripted.Set(nameof(CountAsync), CountAsync);
-        var run = await app.Client.EnqueueAsync<Scripted>(s => s.RunAsync(nameof(CountAsync)));
+        var fails = order.EndsWith("reject", StringComparison.Ordinal);
+        var run = fails
+            ? await app.Client.EnqueueAsync<InRun>(s => s.RunAsync(nameof(CountAsync)))
+            : await app.Client.EnqueueAsync<Scripted>(s => s.RunAsync(nameof(CountAsync)));
         await run.SignalAsync(Ordered, "good", "good");
         await run.SignalAsync(Ordered, order, "bad");
-        var fails = order.EndsWith("reject", StringComparison.Ordinal);
         await TestCluster.UntilAsync("the run has failed, or is blocked and names the command", async () => fails
             ? await run.StateAsync() == WorkflowState.Failed
             : $"{await app.Client.ExplainAsync(run.Id)}".Contains($"`swim discard {run.Id} buy bad`", StringComparison.Ordinal));
@@ -215,7 +251,8 @@ public sealed class RequestScopeTests
 
         Assert.Equal("SIGNAL_RECEIVED", handled.Code);
         Assert.Equal(2, await run.AskAsync(Count).WaitAsync(TestApp.Patience));
-        Assert.Empty(await new SwimReplay(static swim => swim.AddWorkflows<Scripted>().AddTasks<Tools>()).CheckOpenRunsAsync(app.Client));
+        var replay = new SwimReplay(static swim => swim.AddWorkflows<Scripted>().AddWorkflows<InRun>().AddTasks<Tools>());
+        Assert.Empty(await replay.CheckOpenRunsAsync(app.Client));
 
         Task DiscardAsync(string id) => app.Client.DiscardSignalAsync(new() { WorkflowId = run.Id, Name = "buy", EventId = id });
 
@@ -294,6 +331,12 @@ public sealed class RequestScopeTests
         if (order == "fail") await wf.CallAsync((Tools t) => t.Fail(null), new StepOptions { Attempts = 1 });
         if (order == "slow") await wf.DelayAsync(FromDays(1));
         if (order == "bug") throw new FormatException();
+    }
+
+    public sealed class InRun(WorkflowContext wf)
+    {
+        [SwimWorkflow("in-run", IsolateRequests = false)]
+        public Task RunAsync(string name) => Scripted.Bodies[name](wf);
     }
 
     public sealed class HeaderTools(Effects effects)

@@ -62,7 +62,7 @@ public sealed class JournalFileTests : IDisposable
     [InlineData("\n", "is empty")]
     [InlineData(Head, "is cut off")]
     [InlineData("[]", "is not a journal")]
-    [InlineData("""{"swim_journal":5,"later":1}""", "has the format 5")]
+    [InlineData("""{"swim_journal":6,"later":1}""", "has the format 6")]
     [InlineData("""{"swim_journal":1}""", "lacks the namespace")]
     [InlineData(Head + ""","Decisions":[]}""", "is damaged (Unknown field: Decisions)")]
     [InlineData(Head + ""","decisions":[{}]}""", "lacks the first decision")]

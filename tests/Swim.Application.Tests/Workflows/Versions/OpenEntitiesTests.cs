@@ -41,7 +41,7 @@ public sealed class OpenEntitiesTests : IDisposable
         var journal = await JournalDownloader.ReadAsync(_cluster.Client, "", run.Id, default);
         await File.WriteAllTextAsync(_path, JournalText.Write(journal, isIndented: true));
 
-        Assert.Equal(3, journal.SwimJournal);
+        Assert.Equal(5, journal.SwimJournal);
         Assert.Empty(await ReplayOf<Unchanged>().CheckFileAsync(_path));
         Assert.Empty(await ReplayOf<OtherReply>().CheckFileAsync(_path));
     }

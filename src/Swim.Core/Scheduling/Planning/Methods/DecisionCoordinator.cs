@@ -41,6 +41,7 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
         {
             MinVersion = method.Journal.MinVersion,
             DiscardedStep = method.Journal.DiscardedStep,
+            MayIsolate = previousId == 0 ? store.System.Level.IsActive(ClusterVersion.V7) : method.Journal.CompensatesAbandoned,
         };
         method.RequestedDecision = new PendingDecision(dispatch.Attempt, proposer.FindOpenTerm(root)?.Term ?? default, request);
         method.WorkersAtLastTry = offers.Directory;

@@ -37,6 +37,8 @@ internal sealed class DecisionValidator(
             Version = answer.Version,
             MinVersion = answer.MinVersion,
             Sensitive = SensitivePaths.Union(_journal.Sensitive, answer.Sensitive) == _journal.Sensitive ? "" : answer.Sensitive,
+            CompensatesAbandoned = answer.CompensatesAbandoned && request is { MayIsolate: true, After: 0 },
+            IsolatesSignals = answer.IsolatesSignals && !_journal.IsolatesSignals,
         },
         _childDefinitions)
     {
@@ -50,6 +52,10 @@ internal sealed class DecisionValidator(
     /// <summary>Returns the failure for the first invalid command, or null if the decision is valid.</summary>
     public TaskFailure? Validate()
     {
+        // An older worker wouldn't report that a signal's handler has succeeded, so the handler's steps would be compensated.
+        if (_journal.IsolatesSignals && !answer.IsolatesSignals)
+            return new("WORKER_TOO_OLD", "This run isolates its signals, which needs a worker with Swim 0.8 or later.", false);
+        if (answer.IsolatesSignals && !request.MayIsolate) return new(Invalid, "This run can't isolate its signals.", false);
         for (var index = 0; index < answer.Commands.Count; index++)
         {
             var command = answer.Commands[index];

@@ -94,6 +94,12 @@ internal sealed class Journal
     /// <summary>The sensitive paths that the decisions have declared.</summary>
     public string Sensitive { get; private set; } = "";
 
+    /// <summary>True if a call that succeeds after the method has abandoned it is compensated even if the run succeeds.</summary>
+    public bool CompensatesAbandoned { get; private set; }
+
+    /// <summary>True if each signal is handled like a request, so that only a worker that does so may continue the run.</summary>
+    public bool IsolatesSignals { get; private set; }
+
     /// <summary>
     /// How far the run's time is ahead of the wall clock. It is 0 unless a wrong clock gave a decision a time in the future, and an
     /// operator has since corrected the entry's timestamp. The run's time never goes back.
@@ -220,6 +226,8 @@ internal sealed class Journal
         Bytes += entry.BodyBytes;
         MinVersion = Math.Max(MinVersion, decision.MinVersion);
         Sensitive = SensitivePaths.Union(Sensitive, decision.Sensitive);
+        CompensatesAbandoned |= decision.CompensatesAbandoned;
+        IsolatesSignals |= decision.IsolatesSignals;
         TimeMs = Math.Max(TimeMs, decision.TimeMs);
         Inbox.AheadMs = Math.Max(AheadMs, TimeMs - _run.Find(CellKind.JournalEntry, entry.Key)!.Timestamp.PhysicalMs);
 
