@@ -8,7 +8,7 @@ namespace Swim.Application.Tests.Workflows;
 public sealed class LateHandlerTests
 {
     [Fact]
-    public async Task A_late_charge_in_a_child_is_awaited_and_is_a_stray_effect_of_the_parent_until_it_is_waived()
+    public async Task A_late_charge_in_a_child_is_awaited_and_is_refunded_although_the_run_succeeds()
     {
         var effects = new Effects();
         await using var app = await TestApp.NodeAsync(swim => Scripted.AddTo(swim.AddTasks<SlowBank>(), effects));
@@ -18,11 +18,9 @@ public sealed class LateHandlerTests
         var run = await app.Client.EnqueueAsync<Scripted>(s => s.RunAsync(parent));
         await run.ResultAsync<string?>().WaitAsync(TestApp.Patience);
 
-        Assert.Equal(["charge", "next"], effects.Done);
-        var status = await app.Client.GetStatusAsync(new() { WorkflowId = run.Id });
-        Assert.Equal("workflows:scripted", Assert.Single(status.StrayEffects).Name);
-        Assert.Matches("step-1/step-1.*STRAY_EFFECT", $"{Assert.Single((await run.StatusAsync()).Rollback.Effects)}");
-        await run.WaiveAsync("step-1/step-1");
+        Assert.Equal(["charge", "next", "refund"], effects.Done);
+        var undone = Assert.Single((await run.StatusAsync()).Rollback.Effects);
+        Assert.Contains("step-1/step-1", $"{undone}", StringComparison.Ordinal);
         Assert.Empty((await app.Client.GetStatusAsync(new() { WorkflowId = run.Id })).StrayEffects);
     }
 

@@ -49,6 +49,7 @@ internal sealed class MethodPlanner(
     private readonly StepChildSupervisor _children = new(turn, store, writes, replans);
     private readonly BlockedRunRetrier _blocked = new(turn, store, offers, replans);
     private readonly RequestExpiry _expiry = new(turn, replans);
+    private readonly AbandonedCallCompensator _abandoned = new(new EffectWriter(turn, writes));
 
     private enum NextAction
     {
@@ -272,7 +273,11 @@ internal sealed class MethodPlanner(
             case NextAction.RepeatAttempt: _statuses.RetryNow(root, status!); break;
             case NextAction.MarkWaiting: _statuses.MarkWaiting(root); break;
             case NextAction.HandOver when TryGetLeadership(root, method.Journal) is { } leadership: handovers.Advance(leadership); break;
-            case NextAction.Finish when method.Journal.FinalCommand is { } end: _statuses.Finish(root, end); break;
+            case NextAction.Finish when method.Journal.FinalCommand is { } end:
+                // The compensations keep the run open, so they must be pending before it has an outcome.
+                if (end.Kind == CommandKind.Return && root.Root is { } top) _abandoned.Compensate(top, root.SagaId);
+                _statuses.Finish(root, end);
+                break;
         }
     }
 

@@ -34,6 +34,7 @@ namespace Swim.Core.Scheduling;
 internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWriter writes, ReplanQueue replans)
 {
     private readonly UndoRunner _undos = new(turn, store, writes, replans);
+    private readonly AbandonedCallCompensator _abandoned = new(new EffectWriter(turn, writes));
 
     /// <summary>The writer of facts. In contrast, <c>WorkflowCells.Effects</c> is the tracker that reads them.</summary>
     public EffectWriter Effects { get; } = new(turn, writes);
@@ -157,6 +158,9 @@ internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWrit
     {
         if (effects.Find(id) is not { } saga) return true;
         if (!verdicts.TryUpdate(saga)) return false;
+        var isKept = id == Saga.Whole ? root.Method?.Journal.FinalCommand?.Kind == CommandKind.Return : saga.Decision == SagaVerdict.Kept;
+        if (isKept && root.Method is not null) _abandoned.Compensate(root, id);
+
         // `IsCompensating` is false once no undo of the saga can run or may still be needed. The deciding child is the child workflow whose
         // outcome decides a nested saga. There can be several children if both sides of a partition started one.
         if (root.Method is not null && !effects.IsCompensating(id))

@@ -81,7 +81,7 @@ internal static class JournalViews
 
     /// <summary>
     /// Returns the stray effects of a successful run and its child methods. A stray effect comes from a step with a compensation that
-    /// succeeded after its method had stopped waiting for it, so nothing compensates it.
+    /// succeeded after its method had stopped waiting for it, and that <c>AbandonedCallCompensator</c> hasn't compensated.
     /// </summary>
     /// <remarks><c>Step</c> belongs to <c>Run</c>. <c>Through</c> is the step of <paramref name="root"/> that led to that run.</remarks>
     public static IEnumerable<(WorkflowCells Run, Step Step, Step Through, Effect Effect)> StrayEffectsOf(WorkflowCells root)

@@ -7,6 +7,9 @@ namespace Swim.Core.Workflows;
 /// <summary>Identifies an effect within its top-level workflow, by its saga and its idempotency key.</summary>
 internal readonly record struct EffectId(ulong Saga, ulong Key) : IComparable<EffectId>
 {
+    /// <summary>The ID under which the effect is compensated on its own, if a workflow method has abandoned its call.</summary>
+    public EffectId AsAbandoned => this with { Saga = Math.Max(1, StableHash.Of(Saga, Key)) };
+
     public int CompareTo(EffectId other) => (Saga, Key).CompareTo((other.Saga, other.Key));
 }
 
