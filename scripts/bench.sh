@@ -33,7 +33,7 @@
 #   scripts/bench.sh state [PART...]                            bytes of repair, merging, durable writes, healing, recovery of 1 M cells; starts no node
 #                                                               parts: cells, orset, durable, paced, heal, recovery
 #   scripts/bench.sh ring                                        how evenly buckets are shared, what a join moves, how long a ring takes; starts no node
-#   scripts/bench.sh history [JOBS, default 10000000] [PART...]  a node with so many ended jobs; parts: large, heap, join, expiry, backup
+#   scripts/bench.sh history [JOBS, default 10000000] [PART...]  ended jobs; parts: large, heap, join, expiry, backup, failures
 #   scripts/bench.sh gossip                                      rounds and messages until everybody has a write; starts no node
 #   scripts/bench.sh membership                                  5 and 32 nodes as processes beside as many of Debian's serf: joining, finding the dead, cost at rest
 # The last line of standard output is one JSON object. Exits 1 if a target is missed, 2 for an unknown name.

@@ -194,7 +194,11 @@ internal sealed class OperationHandler(TurnContext turn, RunWriter writes, KeyHi
         // Children that are no longer part of the tree are left to the garbage collector.
         foreach (var workflow in cells.Tree().Where(static workflow => !workflow.IsOpen).Reverse())
         {
-            var tombstone = new TombstoneValue(workflow.Created, workflow.Run!.Outcome) { Chain = FollowedChains.PointerOf(workflow) };
+            var tombstone = new TombstoneValue(workflow.Created, workflow.Run!.Outcome)
+            {
+                Chain = FollowedChains.PointerOf(workflow),
+                HasReleasedKey = workflow.HasReleasedKey,
+            };
             writes.Write(new CellKey(workflow.Id, CellKind.Tombstone, default), CellPayloads.Encode(tombstone));
         }
 

@@ -62,6 +62,11 @@ internal sealed class RetryConflictChecker(KeyHistory history, WorkflowCells job
         if (job.Cause == StopCause.ParentGone) return "The workflow that it continues never succeeded.";
         if (job.IsReplaced || history.WasReplacedLater(job) || job.OthersWithKey().Exists(other => Replaces(other, job)))
             return "A newer call with the same key has replaced it.";
-        return history.WasCancelledLater(job) ? "Its key has since been cancelled." : null;
+        if (history.WasCancelledLater(job)) return "Its key has since been cancelled.";
+
+        // The records of a key, and its later jobs, expire while a failure is kept.
+        return job is { HasReleasedKey: true } or { HasKeptMark: true, HasReusableKey: true, IsSuccessor: false }
+            ? "It is older than the retention period, so its key may have been used again or cancelled."
+            : null;
     }
 }

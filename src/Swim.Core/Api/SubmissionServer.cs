@@ -79,7 +79,9 @@ internal sealed class SubmissionServer(
     {
         var submit = pending.Command;
         if (submit.Options is { IsReusable: true }) return ServeWithReusableKey(pending, JobKeys.Resolve(submit));
-        if (submit.Key.Length == 0 || FindUndecidedProposal(submit) is not { } proposal || Keys.Decide(proposal) != KeyProgress.Checking)
+        if (submit.Key.Length == 0) return Store(pending, submit);
+        submit = KeptFailures.WithIdOfCurrentUse(store.Find(submit.Bucket), submit);
+        if (FindUndecidedProposal(submit) is not { } proposal || Keys.Decide(proposal) != KeyProgress.Checking)
             return Store(pending, submit);
         KeyWaits.Add(proposal.Id, new KeyWait.BeforeStoring(pending));
         return null;

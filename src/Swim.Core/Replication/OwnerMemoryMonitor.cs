@@ -279,7 +279,8 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
     private Refused DiskFullRejection(NodeId node) => new(
         RefusalReason.ResourceExhausted, "DISK_FULL",
         $"The disk of {turn.Placement.NameOf(node)} is nearly full. Ended workflows stay for the retention of "
-        + $"{DurationText.Of(turn.Settings.Forgetting.Retention)}: delete some ('swim bulk delete'), lower --retention, or add space.");
+        + $"{DurationText.Of(turn.Settings.Forgetting.Retention)}, and failed ones by default until they are deleted: delete some "
+        + "('swim bulk delete'), lower --retention, or add space.");
 
     private Refused BusyRejection(NodeId node) => new(
         RefusalReason.ResourceExhausted, "BUSY",

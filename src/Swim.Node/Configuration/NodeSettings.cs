@@ -205,13 +205,13 @@ internal static class NodeSettings
             "Lets a node start even though some of its data is unreadable, and it knows no replica to restore from. The unreadable data "
             + "is lost.", (o, v) => o with { AcceptLogDamage = v }),
 
-        // Details: More than twice `Grace`, and at most `3650d`.
+        // Details: More than twice `Grace`, and at most `3650d`. Failures expire only if you set this or `FailedRetention`.
         Duration("retention",
             "How long to keep a finished workflow, unless its YAML or JSON document sets a retention. The same on every node.",
             (o, v) => o with { Forgetting = o.Forgetting with { Retention = v } }),
 
         // Details: At least `Retention`, and at most `3650d`.
-        // Links: [failed workflow](docs/operations/retention.md#keep-failed-jobs-longer)
+        // Links: [failed workflow](docs/operations/retention.md#failed-work)
         Duration("failed-retention", "How long to keep a failed workflow, in place of --retention. The same on every node.",
             (o, v) => o with { Forgetting = o.Forgetting with { FailedRetention = v } }),
 

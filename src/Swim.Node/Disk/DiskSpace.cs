@@ -16,6 +16,9 @@ internal sealed class DiskSpace(long logBytes)
 
     private static readonly TimeSpan SamplePeriod = TimeSpan.FromMinutes(1), GrowthWindow = TimeSpan.FromDays(1);
 
+    // A warning must outlast a weekend. A burst of a few minutes says little about the coming days.
+    private static readonly TimeSpan WarningTime = TimeSpan.FromDays(3), TrendTimeMin = TimeSpan.FromHours(6);
+
     private readonly Queue<(long Ticks, long Bytes)> _samples = [];
     private long _nextSampleTicks = long.MinValue;
 
@@ -24,6 +27,11 @@ internal sealed class DiskSpace(long logBytes)
 
     /// <summary>True if the free space is below the reserve. It is always false for a node without history files.</summary>
     public bool IsLow { get; private set; }
+
+    /// <summary>
+    /// True if <see cref="IsLow"/> is approaching: the history has used four fifths of its room, or will use the rest within three days.
+    /// </summary>
+    public bool IsFilling { get; private set; }
 
     /// <summary>
     /// The time until <see cref="IsLow"/> becomes true, if the history keeps growing as it did in the last day. It is null if the history
@@ -55,6 +63,8 @@ internal sealed class DiskSpace(long logBytes)
         TimeUntilLow = history.Files > 0 && freeBytes is { } free && MeasureGrowth(now, history.Bytes) is > 0 and var perSecond
             ? TimeSpan.FromSeconds(Math.Clamp((free - reserve) / perSecond, 0, TimeSpan.FromDays(36_500).TotalSeconds))
             : null;
+        IsFilling = history.Files > 0 && !IsLow && (freeBytes - reserve < history.Bytes / 4
+            || (TimeUntilLow < WarningTime && now.Since(_samples.Peek().Ticks) >= TrendTimeMin));
     }
 
     // Records a sample if one is due, and returns the history's growth in bytes per second. Returns 0 during the first minute.

@@ -14,6 +14,8 @@ internal static class NodeHealth
     private const string AwaitsPartnerMessage = "The node has just started, and is still copying the work of the other member.";
     private const string OldLevelMessage = "All members are upgraded, but some fixes apply only at the new language level. "
         + "Run 'swim level raise' once you no longer need to be able to downgrade.";
+    private const string DiskFillingMessage = "Finished work is filling the disk, and new work will be rejected when it is full. "
+        + "Retry or delete failed runs ('swim bulk delete'), set Retention or FailedRetention, or add space.";
 
     public static HealthCheckResult Of(NodeParts node)
     {
@@ -28,6 +30,7 @@ internal static class NodeHealth
             node.Membership.Discovery?.Problem is { } problem ? SettingNames.ReplaceFlags(problem) : null,
             node.Options.StorageProblem is { } storage ? SettingNames.ReplaceFlags(storage) : null,
             node.State.OverloadReason is { } overload ? SettingNames.ReplaceFlags(overload) : null,
+            node.State.IsDiskFilling ? DiskFillingMessage : null,
             node.State.DegradedReason,
             node.State.HeldWork,
             node.State.MethodTrouble,

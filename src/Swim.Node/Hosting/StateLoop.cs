@@ -55,6 +55,7 @@ internal sealed class StateLoop : IDisposable
     private ReplicaCore _replica;
     private SchedulerCore _scheduler;
     private DiskSpaceMonitor _diskSpace;
+    private volatile bool _isDiskFilling;
     private HistoryThreads? _history;
     private RateStartWriter? _rateStarts;
     private IndexSwap? _swap;
@@ -208,6 +209,9 @@ internal sealed class StateLoop : IDisposable
 
     /// <inheritdoc cref="ReplicaView.DegradedReason"/>
     public string? DegradedReason => _degradedReason;
+
+    /// <inheritdoc cref="DiskSpace.IsFilling"/>
+    public bool IsDiskFilling => _isDiskFilling;
 
     /// <summary>Describes the runs of workflow methods that need an operator's attention. It is null if there are none.</summary>
     public string? MethodTrouble => _methodTrouble;
@@ -534,6 +538,7 @@ internal sealed class StateLoop : IDisposable
         _kernel.OnTimer(now, timer);
         _canRaiseLevel = _replica.CanRaiseLevel;
         _degradedReason = _replica.DegradedReason;
+        _isDiskFilling = _diskSpace.Space.IsFilling;
         _methodTrouble = _replica.Methods.Report;
         (_heldWork, _minority) = (_replica.HeldWork.Report, _replica.HeldWork.Minority);
         _overloadReason = _replica.OverloadReason;

@@ -44,6 +44,17 @@ public sealed class DiskSpaceTests
         Assert.Null(_space.TimeUntilLow);
     }
 
+    [Theory]
+    [InlineData(1, 1_080, 200, false), InlineData(10, 1_080, 200, false), InlineData(10, 580, 200, true)]
+    [InlineData(1, 331, 1_000, false), InlineData(1, 329, 1_000, true), InlineData(1, 79, 1_000, false)]
+    public void A_disk_is_filling_with_three_days_or_a_fifth_of_its_room_left(int hours, int freeMib, int historyMib, bool isFilling)
+    {
+        Look(0, 1_180, 100);
+        Look(hours, freeMib, historyMib);
+
+        Assert.Equal(isFilling, _space.IsFilling);
+    }
+
     [Fact]
     public void Free_space_is_known_for_a_directory_and_unknown_for_none()
     {

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Swim.Client;
 using Swim.Client.Jobs;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Node.Disk;
 using Swim.Simulation.Workloads;
 using Swim.V1;
@@ -23,7 +24,7 @@ internal sealed class HistoryBenchmark(string directory, int jobs)
     private static readonly TimeSpan Age = TimeSpan.FromDays(6);
     private static readonly ParallelOptions Calls = new() { MaxDegreeOfParallelism = 64 };
 
-    public static IReadOnlyList<string> Parts { get; } = ["large", "heap", "join", "expiry", "backup"];
+    public static IReadOnlyList<string> Parts { get; } = ["large", "heap", "join", "expiry", "backup", "failures"];
 
     public Task<Measure[]> RunAsync(string part) => part switch
     {
@@ -31,6 +32,7 @@ internal sealed class HistoryBenchmark(string directory, int jobs)
         "heap" => SmallHeapAsync(jobs / 25),
         "join" => JoinAsync(jobs / 10),
         "backup" => BackupAsync(jobs / 10),
+        "failures" => FailuresAsync(jobs / 10),
         _ => ExpiryAsync(jobs / 10),
     };
 
@@ -55,8 +57,8 @@ internal sealed class HistoryBenchmark(string directory, int jobs)
     private static async Task<double> RateAsync(SwimClient client, int count) =>
         count / (await TimeAsync(() => Parallel.ForAsync(0, count, Calls, (_, cancel) => RunJobAsync(client, cancel)))).TotalSeconds;
 
-    // The oldest job has a name and a label of its own, and one in a hundred has failed.
-    private async Task<string> ForgeAsync(string name, int count)
+    // The oldest job has a name and a label of its own, and one in a hundred has failed, unless all have.
+    private async Task<string> ForgeAsync(string name, int count, bool haveAllFailed = false)
     {
         var data = Path.Combine(directory, name);
         string[] documents =
@@ -74,7 +76,7 @@ internal sealed class HistoryBenchmark(string directory, int jobs)
         }
 
         using var disk = LinuxDisk.OpenDirectory(data);
-        new HistoryForge(disk).Add(count, Age, job => job == 0 ? ids[1] : job % FailedOneIn == 1 ? ids[2] : ids[0]);
+        new HistoryForge(disk).Add(count, Age, job => haveAllFailed || job % FailedOneIn == 1 ? ids[2] : job == 0 ? ids[1] : ids[0]);
         return data;
     }
 
@@ -223,6 +225,38 @@ internal sealed class HistoryBenchmark(string directory, int jobs)
             new("restore/peak_memory", peakMib, "MiB", Better.Lower),
             new("restore/start", start.TotalSeconds, "s", Better.Lower),
         ];
+    }
+
+    // The difference between two sizes leaves out what every node needs. No page of the index is swapped out, so this is an upper bound.
+    private async Task<Measure[]> FailuresAsync(int count)
+    {
+        var fewer = count / 10;
+        var fewerBytes = HeapBytesOf(await ForgeAsync("fewer-failures", fewer, haveAllFailed: true));
+        var data = await ForgeAsync("failures", count, haveAllFailed: true);
+        var bytes = HeapBytesOf(data);
+        using var node = HandlerProcess.StartNode(data, heapMib: SmallHeapMib);
+        using var client = ClientOf(node);
+        var oldest = await client.FindAsync(HistoryForge.KeyOf(0));
+        Expect((await client.GetAsync(oldest!.Id)).State == WorkflowState.Failed, "the oldest failure is found");
+        return
+        [
+            new("failures/jobs", count, "", Better.Higher),
+            new("failures/heap_per_job", (double)(bytes - fewerBytes) / (count - fewer), "bytes", Better.Lower),
+            new("failures/disk_per_job", (double)(await client.StatusAsync()).History.Bytes / count, "bytes", Better.Lower),
+            new("failures/peak_memory", node.PeakMiB, "MiB", Better.Lower),
+        ];
+    }
+
+    private static long HeapBytesOf(string data)
+    {
+        using var disk = LinuxDisk.OpenDirectory(data);
+        var before = GC.GetTotalMemory(forceFullCollection: true);
+        var store = new CellStore(new HybridLogicalClock());
+        store.ReadHistoryFrom(disk);
+        using var log = CellLog.Open(disk, new CellLogOptions { Owner = LogInspection.Of(disk).Owner!.Value }, store.Receiver, out _);
+        var after = GC.GetTotalMemory(forceFullCollection: true);
+        GC.KeepAlive(store);
+        return after - before;
     }
 
     // The retention is half of the history's age.

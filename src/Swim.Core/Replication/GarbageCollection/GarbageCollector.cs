@@ -16,7 +16,8 @@ namespace Swim.Core.Replication;
 /// <item>Each completed repair advances this node's <c>Horizon</c> (<c>OnRepairCompleted</c>). The horizon is the time up to which this
 /// node has received everything that any member stored.</item>
 /// <item>On the planner, <c>Collect</c> finds the workflows that have finished and outlived their retention (<c>IsDue</c>).
-/// <c>CollectWorkflow</c> writes a tombstone, which replaces all cells of the workflow. Children follow after their parent.</item>
+/// <c>CollectWorkflow</c> writes a tombstone, which replaces all cells of the workflow. Children follow after their parent. A failure
+/// may be marked as kept instead (<c>KeptFailures</c>).</item>
 /// <item>The tombstone spreads like any cell, by push and repair. An owner that receives cells of the deleted workflow responds with the
 /// tombstone (<c>LowWaterMarkCheck</c>).</item>
 /// <item>On each home owner, <c>PurgeTombstones</c> drops a tombstone once it is older than the horizon and all home owners have it. It
@@ -259,12 +260,17 @@ internal sealed class GarbageCollector(
         foreach (var cells in due)
         {
             if (ScheduleVersions.IsSchedule(cells.Id)) CollectSchedule(cells);
+            else if (IsKept(cells)) writes.Write(KeptFailures.MarkOf(cells), CellPayloads.Empty);
             else if (cells.OutlivingRun is not null) ExtendRetention(cells);
             else CollectWorkflow(cells);
         }
 
         return due.Count;
     }
+
+    // Below level 7, any other planner may delete the workflow.
+    private bool IsKept(WorkflowCells cells) =>
+        cells.Lineage is null && store.System.Level.IsActive(ClusterVersion.V7) && KeptFailures.IsKept(cells, turn.Settings.Forgetting);
 
     // A workflow that continues as new forms a chain of runs. The first run holds the key, so it must stay while the newest run exists. A
     // write restarts its retention, so that it isn't loaded in every round.
@@ -287,7 +293,7 @@ internal sealed class GarbageCollector(
 
         // All cells are here, so a run without a link hasn't continued, and its journal needn't be read.
         var chain = cells.NextRun is null ? null : FollowedChains.PointerOf(cells);
-        var tombstone = new TombstoneValue(cells.Created, outcome) { Chain = chain };
+        var tombstone = new TombstoneValue(cells.Created, outcome) { Chain = chain, HasReleasedKey = cells.HasReleasedKey };
         writes.Write(new CellKey(cells.Id, CellKind.Tombstone, default), CellPayloads.Encode(tombstone));
         turn.Outbox.Notify(new WorkflowCollected(cells.Id, outcome));
         CollectedCount++;
@@ -317,7 +323,7 @@ internal sealed class GarbageCollector(
         if (ageMs <= 2 * turn.Settings.Forgetting.Grace.TotalMilliseconds || cells.Submission is null) return false;
         // Most workflows are too young, and this check shows that without deriving their state.
         var retentionMs = (cells.Definition?.Retention ?? turn.Settings.Forgetting.Retention).TotalMilliseconds;
-        if (ageMs <= retentionMs) return false;
+        if (ageMs <= retentionMs || (cells.HasKeptMark && IsKept(cells))) return false;
         if (DerivedRun.Of(cells).Summary is not { Outcome: var outcome } || !outcome.IsTerminal()) return false;
         retentionMs = (cells.Definition!.Retention ?? turn.Settings.Forgetting.RetentionOf(outcome)).TotalMilliseconds;
         if (ageMs <= retentionMs || cells.Run is not { } run || !run.Outcome.IsTerminal()) return false;

@@ -67,6 +67,17 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
         WaitForDisk,
     }
 
+    // A file is rewritten when some of its entries die, so groups with different lifetimes get separate files.
+    private enum Lifetime
+    {
+        // A `KeyRecord` is a tombstone that records the latest replacement or cancellation of a job key. Reusing the key overwrites it.
+        KeyRecord,
+
+        // Among expiring workflows, a kept failure would be rewritten once in every retention period.
+        Kept,
+        Expiring,
+    }
+
     private long UsedBytes => store.Resources.Memory.Bytes;
 
     private MemoryShares Shares => store.Resources.Shares;
@@ -181,15 +192,15 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
         // memory needed to encode them, and limits how many are chosen. `finishedBytes` also includes groups that have only just finished.
         var (candidateBytes, copyBytes, inspected, minBytes, firstBucket) = (0L, 0L, 0L, BatchBytesMin, _nextBucket);
         var finishedBytes = 0L;
-        var (keyRecords, keyRecordBytes) = (new List<GroupSnapshot>(), 0L);
+        var byLifetime = Array.ConvertAll(Enum.GetValues<Lifetime>(), static _ => (Groups: new List<GroupSnapshot>(), Bytes: 0L));
         for (var offset = 0; offset < Buckets.Count && candidateBytes < Math.Max(minBytes, BatchBytes); offset++)
         {
             if (store.Find((firstBucket + offset) % Buckets.Count) is not { } bucket) continue;
             foreach (var archiveGroup in policy.ArchivableGroupsOf(bucket, QuietPeriod, _isInUse).Values)
             {
-                var isKeyRecord = archiveGroup is { Workflows: [], Tombstones: [var only] } && CancellationRecord.IsStoredIn(only);
-                if (copyBytes < BatchBytes) (isKeyRecord ? keyRecords : chosen).Add(archiveGroup.Snapshot);
-                if (isKeyRecord) keyRecordBytes += archiveGroup.MemoryBytes;
+                var lifetime = (int)LifetimeOf(archiveGroup);
+                if (copyBytes < BatchBytes) byLifetime[lifetime].Groups.Add(archiveGroup.Snapshot);
+                byLifetime[lifetime].Bytes += archiveGroup.MemoryBytes;
                 copyBytes += Math.Max(archiveGroup.CopyBytes, GroupBytesMin);
                 candidateBytes += archiveGroup.MemoryBytes;
             }
@@ -200,14 +211,7 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
             if (SpendStepBudget((long)count * InspectionCost)) yield return Step.Continue;
         }
 
-        // A `KeyRecord` is a tombstone that records the latest replacement or cancellation of a job key. Reusing the key overwrites the
-        // record, which causes the record's whole file to be rewritten. So key records get their own files.
-        if (keyRecords.Count > 0 && (2 * keyRecordBytes >= candidateBytes || chosen.Count == 0))
-        {
-            chosen.Clear();
-            chosen.AddRange(keyRecords);
-        }
-
+        chosen.AddRange(byLifetime.MaxBy(static candidates => candidates.Groups.Count > 0 ? candidates.Bytes : -1).Groups);
         if (candidateBytes >= minBytes && chosen.Count > 0)
         {
             _wasUnproductive = false;
@@ -219,6 +223,14 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
         // Workflows that have only just finished will free memory in a moment. If there are enough of them, the node is busy, not full.
         IdleFor(IdleTimeMin + (inspected * IdleTimePerInspection), wasUnproductive: finishedBytes == 0 || finishedBytes < minBytes);
     }
+
+    private static Lifetime LifetimeOf(ArchiveGroup archiveGroup) => archiveGroup switch
+    {
+        { Workflows: [], Tombstones: [var only] } when CancellationRecord.IsStoredIn(only) => Lifetime.KeyRecord,
+        { Tombstones: [] } when archiveGroup.Workflows.TrueForAll(static cells => cells.Lineage is not null || cells.HasKeptMark) =>
+            Lifetime.Kept,
+        _ => Lifetime.Expiring,
+    };
 
     private IEnumerable<Step> EncodeGroups(List<GroupSnapshot> chosen, HistoryFileContent content, List<EncodedGroup> encoded)
     {

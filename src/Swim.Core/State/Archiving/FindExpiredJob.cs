@@ -18,7 +18,8 @@ internal sealed record ExpiryThresholds(long NowMs, long HorizonMs, ForgettingOp
 
     public bool MayHaveExpired(SectionKind kind, RowSection section) => kind == SectionKind.Tombstones
         ? section.EarliestLastWriteMs < HorizonMs
-        : section.EarliestLastWriteMs < Math.Min(NowMs - RetentionMs, HorizonMs) || section.EarliestExpiryMs < NowMs;
+        : section.EarliestLastWriteMs < Math.Min(NowMs - RetentionMs, HorizonMs) || section.EarliestExpiryMs < NowMs
+            || (kind == SectionKind.Unsuccessful && MayHaveExpiredKeptRows(section));
 
     public bool IsExpired(HistoryRow row)
     {
@@ -29,6 +30,12 @@ internal sealed record ExpiryThresholds(long NowMs, long HorizonMs, ForgettingOp
         return !row.Kind.IsChild && NowMs - row.ListPosition.Created.PhysicalMs > 2 * Options.Grace.TotalMilliseconds
             && NowMs - row.LastWriteMs > row.EffectiveRetentionMs(Options);
     }
+
+    // A section's times omit the failures that were kept by default, which expire after all if a retention has been set since. If the
+    // section has other rows, their expiry causes the search.
+    private bool MayHaveExpiredKeptRows(RowSection section) =>
+        !Options.KeepsFailures && section is { NewestByBlock.Count: > 0, EarliestLastWriteMs: long.MaxValue }
+        && NowMs - section.Oldest.PhysicalMs > Options.LongestRetention.TotalMilliseconds;
 }
 
 /// <summary>

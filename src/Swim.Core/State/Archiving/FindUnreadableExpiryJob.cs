@@ -1,5 +1,6 @@
 using System.Collections;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.State;
@@ -7,7 +8,7 @@ namespace Swim.Core.State;
 /// <summary>
 /// Reads all archive entries of a bucket, and determines when the retention of the unreadable entries ends. That time comes from their
 /// summary rows. If those are damaged too, it comes from the latest finish time in the file's table, which suffices unless a workflow has
-/// its own retention period.
+/// its own retention period or is a failure that would be kept.
 /// </summary>
 internal sealed record FindUnreadableExpiryJob(IReadOnlyList<ArchiveAddress> Addresses, ForgettingOptions Options)
     : HistoryJob<UnreadableExpiryResult>
@@ -40,17 +41,24 @@ internal sealed record FindUnreadableExpiryJob(IReadOnlyList<ArchiveAddress> Add
         {
             // A child is deleted with its parent, regardless of its own retention period.
             return reader.ReadRows(BucketSet.All())
-                .Select(row => row.LastWriteMs + (row.Kind.IsChild || isTombstoneSection ? 0 : row.EffectiveRetentionMs(Options)))
+                .Select(row => row.LastWriteMs + (row.Kind.IsChild || isTombstoneSection ? 0 : RetentionMsOf(row)))
                 .DefaultIfEmpty().Max();
         }
         catch (UnreadableHistoryException)
         {
+            if (kind == SectionKind.Unsuccessful && Options.KeepsFailures) return Never;
             var defaultRetentionMs = isTombstoneSection ? 0 : (long)Options.LongestRetention.TotalMilliseconds;
 
             // `EarliestExpiryMs` is `long.MaxValue` if no workflow in the section has its own retention period.
             return reader.Section.EarliestExpiryMs == long.MaxValue ? reader.Section.LastFinishedMs + defaultRetentionMs : Never;
         }
     }
+
+    // An unreadable failure can't get a `Kept` cell.
+    private long RetentionMsOf(HistoryRow row) =>
+        Options.KeepsFailures && row.RetentionMs == HistoryRow.NoRetention && KeptFailures.IsFailure(row.Kind.State)
+            ? HistoryRow.Forever
+            : row.EffectiveRetentionMs(Options);
 }
 
 /// <summary>

@@ -46,8 +46,8 @@ internal sealed record WriteFileJob(int FileNumber, HistoryFileContent Content) 
         rowBlocks.Add(HistoryFormat.Compress(CellPayloads.Write((ref writer) => writer.WriteList(kinds, RowCodec.WriteKind)), FileNumber));
         rowBlocks.Add(HistoryFormat.Compress(LabelFilter.Build(labels), FileNumber));
         var newestByBlock = AddRows(rowBlocks, rows, kinds.Index().ToDictionary(static pair => pair.Item, static pair => pair.Index));
-        // A child is deleted after its parent, regardless of its own times.
-        var byHasOwnRetention = rows.Where(static row => !row.Kind.IsChild)
+        // A child is deleted after its parent, regardless of its own times. Kept failures must not cause a search in every round.
+        var byHasOwnRetention = rows.Where(static row => !row.Kind.IsChild && row.RetentionMs != HistoryRow.KeptByDefault)
             .ToLookup(static row => row.RetentionMs != HistoryRow.NoRetention);
         return new RowSection(
             firstBlock, newestByBlock, rows[^1].ListPosition.Created, rows.Max(static row => row.FinishedMs),

@@ -179,10 +179,11 @@ internal sealed partial class Bucket
     {
         var candidate =
             _workflowByPlace.GetValueOrDefault(place)?.AllAtPlace.FirstOrDefault(
-                cells => cells.Submission is { } submission && submission.Key == key && submission.Namespace == @namespace);
+                cells => cells.Submission is { } submission && submission.Key == key && submission.Namespace == @namespace
+                    && !cells.HasReleasedKey);
 
         // If conflicting workflows were submitted with the key, `SupersededBy` names the winner.
-        return (candidate?.IsReplaced == false ? candidate.SupersededBy : null) ?? candidate?.Id ?? Tombstones.FirstAt(place);
+        return (candidate?.IsReplaced == false ? candidate.SupersededBy : null) ?? candidate?.Id ?? Tombstones.KeyHolderAt(place);
     }
 
     /// <summary>

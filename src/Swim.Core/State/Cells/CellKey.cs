@@ -327,6 +327,12 @@ internal enum CellKind : byte
     /// (task, 0, 1), it replaces the older rounds of <c>until</c>.
     /// </summary>
     DroppedAttempts = 0x99,
+
+    /// <summary>
+    /// A set element that records that a workflow was kept at the end of its retention period. The subkey is 1 if it has released its key,
+    /// and 0 otherwise.
+    /// </summary>
+    Kept = 0x9A,
 }
 
 /// <summary>Specifies how two values of the same cell are merged.</summary>

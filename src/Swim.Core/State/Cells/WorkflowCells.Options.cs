@@ -36,6 +36,12 @@ internal sealed partial class WorkflowCells
     /// <summary>The cell that records such a confirmation, or null.</summary>
     internal Cell? KeyConfirmation => MayHave(CellKind.KeyHeld) ? Find(CellKind.KeyHeld, new Subkey(1)) : null;
 
+    /// <summary>True if the workflow was kept at the end of its retention period (see <c>KeptFailures</c>).</summary>
+    internal bool HasKeptMark => MayHave(CellKind.Kept) && OfKind(CellKind.Kept).Any();
+
+    /// <summary>True if the workflow was kept without its key. It doesn't get the key back, even if it is retried.</summary>
+    internal bool HasReleasedKey => MayHave(CellKind.Kept) && Find(CellKind.Kept, new Subkey(1)) is not null;
+
     /// <summary>True if the workflow still waits for its key, or was given it without a quorum.</summary>
     internal bool IsKeyUnconfirmed => AwaitsKey || (MayHave(CellKind.KeyHeld) && !IsKeyConfirmed);
 
@@ -56,7 +62,7 @@ internal sealed partial class WorkflowCells
             if (holder is not null) return holder == this ? null : holder.Id;
 
             // The holder may have finished and been deleted before this proposal could be cancelled.
-            return AwaitsKey && OwningBucket!.Tombstones.FirstAt(Id.Place) is { } deleted
+            return AwaitsKey && OwningBucket!.Tombstones.KeyHolderAt(Id.Place) is { } deleted
                 && OwningBucket.Tombstones.Find(deleted) is { } tombstone && tombstone.Timestamp > Created
                     ? deleted
                     : null;

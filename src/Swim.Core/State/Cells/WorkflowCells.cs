@@ -179,7 +179,7 @@ internal sealed partial class WorkflowCells
     /// The conflicting workflows that have the same namespace and idempotency key, but a different document or input. Each was accepted by
     /// a node that didn't know of the others, such as during a partition.
     /// </summary>
-    public IEnumerable<WorkflowCells> Rivals => _nextAtPlace is null ? [] : AllAtPlace.Skip(1).Where(HasSameKey);
+    public IEnumerable<WorkflowCells> Rivals => _nextAtPlace is null || HasReleasedKey ? [] : AllAtPlace.Skip(1).Where(HasSameKey);
 
     /// <summary>
     /// The workflow that holds this workflow's idempotency key instead of it. It is null if this workflow holds the key, or has no key.
@@ -500,7 +500,7 @@ internal sealed partial class WorkflowCells
 
     private bool HasSameKey(WorkflowCells other) =>
         Submission is { Key.Length: > 0 } submission && other.Submission is { } otherSubmission && otherSubmission.Key == submission.Key
-            && otherSubmission.Namespace == submission.Namespace;
+            && otherSubmission.Namespace == submission.Namespace && !other.HasReleasedKey;
 
     private sealed record OriginalSubmission(string Namespace, Blob Definition, Blob Input, Blob? Plan);
 }

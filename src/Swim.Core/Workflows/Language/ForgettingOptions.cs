@@ -11,13 +11,23 @@ public sealed record ForgettingOptions
     /// <summary>The maximum retention of a node or an individual workflow, which is 3,650 days.</summary>
     public static readonly TimeSpan RetentionMax = TimeSpan.FromDays(3_650);
 
+    private readonly TimeSpan? _retention;
+
     /// <summary>Gets the time to keep a finished job or workflow that doesn't set its own retention. It must be more than twice
     /// <see cref="Grace"/>, and at most 3,650 days. The default is 7 days.</summary>
-    public TimeSpan Retention { get; init; } = TimeSpan.FromDays(7);
+    /// <remarks>Failures expire only if you set this property or <see cref="FailedRetention"/>, even if you set it to 7 days.</remarks>
+    public TimeSpan Retention { get => _retention ?? DefaultRetention; init => _retention = value; }
 
     /// <summary>Gets the time to keep a failed job or workflow that doesn't set its own retention, from <see cref="Retention"/> to 3,650
-    /// days. By default, <see cref="Retention"/> applies.</summary>
+    /// days. By default, <see cref="Retention"/> applies if you have set it. Otherwise, failures don't expire.</summary>
+    /// <remarks>A failed entity never expires. Neither does a failed or cancelled run with an effect whose outcome is unknown.</remarks>
     public TimeSpan? FailedRetention { get; init; }
+
+    /// <summary>The value of <see cref="Retention"/> if it isn't set. Only tests change it.</summary>
+    internal TimeSpan DefaultRetention { get; init; } = TimeSpan.FromDays(7);
+
+    /// <summary>True if nobody has chosen a retention for failures.</summary>
+    internal bool KeepsFailures => _retention is null && FailedRetention is null;
 
     internal TimeSpan LongestRetention => FailedRetention ?? Retention;
 

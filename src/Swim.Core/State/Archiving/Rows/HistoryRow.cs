@@ -2,6 +2,7 @@ using MessagePack;
 using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.State;
@@ -19,13 +20,22 @@ namespace Swim.Core.State;
 /// <param name="LastWriteMs">
 /// The latest timestamp of the workflow's cells. For a tombstone, it is the start of the grace period after which the tombstone is dropped.
 /// </param>
-/// <param name="RetentionMs">The workflow's own retention period, or <see cref="NoRetention"/> if the node's setting applies.</param>
+/// <param name="RetentionMs">
+/// The workflow's own retention period, or <see cref="NoRetention"/> if the node's setting applies. A workflow with a <c>Kept</c> cell has
+/// <see cref="KeptByDefault"/> or <see cref="Forever"/>.
+/// </param>
 /// <param name="Details">The serialized <see cref="RowDetails"/>. The value is empty for a tombstone.</param>
 internal readonly record struct HistoryRow(
     RunKind Kind, ListPlace ListPosition, int EntryOrdinal, long FinishedMs, long LastWriteMs, long RetentionMs,
     ReadOnlyMemory<byte> Details)
 {
     public const long NoRetention = -1;
+
+    /// <summary>Marks a failure that expires only if the nodes have a retention setting.</summary>
+    public const long KeptByDefault = -2;
+
+    /// <summary>A retention period that never ends, and can still be added to a time.</summary>
+    public const long Forever = long.MaxValue / 4;
 
     public int Bucket => Buckets.BucketOf(ListPosition.Id.Place);
 
@@ -51,22 +61,33 @@ internal readonly record struct HistoryRow(
         };
         return new HistoryRow(
             new RunKind(summary.Namespace, summary.Name, summary.Outcome, cells.Lineage is not null),
-            position, entryOrdinal, summary.FinishedMs, lastWriteMs,
-            (long?)cells.Definition!.Retention?.TotalMilliseconds ?? NoRetention, CellPayloads.Write(details.Write));
+            position, entryOrdinal, summary.FinishedMs, lastWriteMs, RetentionOf(cells), CellPayloads.Write(details.Write));
     }
 
     public static HistoryRow Of(Cell tombstone, int entryOrdinal) => new(
         new RunKind("", "", default, false), new ListPlace(tombstone.Timestamp, tombstone.Key.Workflow), entryOrdinal,
         tombstone.Timestamp.PhysicalMs, GraceStartOf(tombstone).PhysicalMs, NoRetention, default);
 
-    public long EffectiveRetentionMs(ForgettingOptions settings) =>
-        RetentionMs == NoRetention ? (long)settings.RetentionOf(Kind.State).TotalMilliseconds : RetentionMs;
+    /// <summary>Returns how long after the last write the garbage collector must examine the workflow.</summary>
+    public long EffectiveRetentionMs(ForgettingOptions settings) => RetentionMs switch
+    {
+        KeptByDefault when settings.KeepsFailures => Forever,
+        KeptByDefault or NoRetention => (long)settings.RetentionOf(Kind.State).TotalMilliseconds,
+        _ => RetentionMs,
+    };
 
     public RowDetails ReadDetails()
     {
         var reader = new MessagePackReader(Details);
         return RowDetails.Read(ref reader);
     }
+
+    private static long RetentionOf(WorkflowCells cells) => cells.HasKeptMark switch
+    {
+        true when KeptFailures.IsAlwaysKept(cells) => Forever,
+        true when KeptFailures.IsKeptByDefault(cells) => KeptByDefault,
+        _ => (long?)cells.Definition!.Retention?.TotalMilliseconds ?? NoRetention,
+    };
 
     // A tombstone can hold a job key's record (`KeyRecord`) instead of a deleted workflow. Such a record has a creation time in the future,
     // so that it is kept longer.

@@ -54,6 +54,16 @@ internal sealed class TombstoneTable
         return idsAtPlace.Count == 0 ? null : idsAtPlace.Min;
     }
 
+    /// <summary>Like <see cref="FirstAt"/>, but skips the workflows that had released their key before they were deleted.</summary>
+    public WorkflowId? KeyHolderAt(ulong place)
+    {
+        if (_ids.Count == 0) return null;
+        var idsAtPlace = _ids.GetViewBetween(new WorkflowId(place, 0), new WorkflowId(place, ulong.MaxValue));
+        return idsAtPlace.Count == 0 ? null : idsAtPlace.Where(id => !HasReleasedKey(id)).Cast<WorkflowId?>().FirstOrDefault();
+    }
+
+    public bool HasReleasedKey(WorkflowId id) => Find(id) is { } tombstone && CellPayloads.Tombstone(tombstone).HasReleasedKey;
+
     /// <summary>Stores a tombstone. Returns false if the workflow already has an equal or greater tombstone.</summary>
     public bool TryAdd(Cell tombstone, long version)
     {

@@ -84,6 +84,9 @@ internal sealed record TombstoneValue(HlcTimestamp Created, WorkflowState Outcom
 
     /// <summary>Where the work goes on, if the deleted workflow was a run that had continued in a followed chain.</summary>
     internal ChainPointer? Chain { get; init; }
+
+    /// <summary>True if the deleted workflow had already released its key, so that the tombstone doesn't reserve it.</summary>
+    internal bool HasReleasedKey { get; init; }
 }
 
 /// <summary>Encodes, decodes and validates the canonical MessagePack payloads of cells.</summary>
@@ -175,15 +178,17 @@ internal static class CellPayloads
     /// <summary>Encodes a tombstone. It takes at most 11 bytes, unless it stores the cancellation of a job key or a chain.</summary>
     public static byte[] Encode(TombstoneValue value) => Write((ref MessagePackWriter writer) =>
     {
-        writer.WriteArrayHeader(value.Chain is not null ? 5 : value.Cancellation is null ? 2 : 4);
+        writer.WriteArrayHeader(value.HasReleasedKey ? 6 : value.Chain is not null ? 5 : value.Cancellation is null ? 2 : 4);
         writer.Write(value.Created.Value);
         writer.Write((byte)value.Outcome);
-        if (value.Chain is { } chain)
+        if (value.Chain is not null || value.HasReleasedKey)
         {
             // The two fields of a cancellation stay empty.
             writer.WriteNil();
             writer.WriteNil();
-            ChainPointer.Write(ref writer, chain);
+            if (value.Chain is { } chain) ChainPointer.Write(ref writer, chain);
+            else writer.WriteNil();
+            if (value.HasReleasedKey) writer.Write(true);
         }
         else if (value.Cancellation is { } cancellation)
         {
@@ -363,8 +368,11 @@ internal static class CellPayloads
         var value = new TombstoneValue(new HlcTimestamp(reader.ReadUInt64()), (WorkflowState)reader.ReadByte());
         if (fields >= 4 && CancellationRecord.IsStoredIn(cell))
             return value with { Cancellation = new CancellationRecord(CallId.Read(ref reader), reader.ReadText()) };
-        return fields >= 5 && reader.TryReadNil() && reader.TryReadNil() && reader.NextMessagePackType == MessagePackType.Array
-            ? value with { Chain = ChainPointer.Read(ref reader) }
+        if (fields < 5 || !reader.TryReadNil() || !reader.TryReadNil()) return value;
+        if (reader.NextMessagePackType == MessagePackType.Array) value = value with { Chain = ChainPointer.Read(ref reader) };
+        else if (!reader.TryReadNil()) return value;
+        return fields >= 6 && reader.NextMessagePackType == MessagePackType.Boolean
+            ? value with { HasReleasedKey = reader.ReadBoolean() }
             : value;
     }
 
