@@ -6,8 +6,8 @@ using Swim.Simulation.Nodes;
 namespace Swim.Simulation.Checkers.Entities;
 
 /// <summary>
-/// Once a chain has finished, all of its runs expire, including the first, and their tombstones are dropped. A chain that has failed keeps
-/// the failed run, and the first run with the key.
+/// Once a chain has finished, all of its runs expire, including the first, and their tombstones are dropped. A run stays if it has failed
+/// or has an effect of unknown outcome, and so does the first run with the key.
 /// </summary>
 internal sealed class EntitiesExpireChecker(IReadOnlyList<Entity> entities) : IChecker
 {
@@ -29,7 +29,7 @@ internal sealed class EntitiesExpireChecker(IReadOnlyList<Entity> entities) : IC
     [
         .. from run in entity.Runs
            let cells = Owners.Cells(node, run.Id)
-           where cells is { HasKeptMark: true, Run.Outcome: WorkflowState.Failed }
+           where cells is { HasKeptMark: true, Run: { Outcome: WorkflowState.Failed } or { Effects.Counts.Unknown: > 0 } }
            from id in new[] { cells.Id, cells.FirstRunId }
            select id,
     ];
