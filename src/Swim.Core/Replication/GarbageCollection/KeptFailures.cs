@@ -1,6 +1,5 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Scheduling;
 using Swim.Core.State;
 using Swim.Core.Workflows;
 
@@ -56,5 +55,5 @@ internal static class KeptFailures
         cells.IsSuccessor || (HasUserKey(cells) && cells.Method is not null && cells.OfKind(CellKind.Event).Any());
 
     private static bool HasUserKey(WorkflowCells cells) => cells is { HasReusableKey: false, Submission.Key: { Length: > 0 } key }
-        && (cells.IsKeyGuarded || !(GeneratedKeyFormat.Matches(key) || KeyArbiter.HasGeneratedPrefix(key)));
+        && (cells.IsKeyGuarded || !(GeneratedKeyFormat.Matches(key) || GeneratedKeyPrefixes.Matches(key)));
 }
