@@ -7,10 +7,21 @@ namespace Swim.Application.Tests.Failures;
 [Trait("Speed", "Slow")]
 public sealed class KeptFailureTests
 {
-    [Theory, InlineData(false), InlineData(true)]
-    public async Task A_failed_job_expires_only_if_a_retention_is_set_and_releases_its_key_anyway(bool setsRetention)
+    [Fact]
+    public async Task A_failed_job_expires_if_a_retention_is_set()
     {
-        await using var cluster = Start(setsRetention);
+        await using var cluster = Start(setsRetention: true);
+        await cluster.Client.EnqueueAsync<Mailer>(m => m.Send(), new() { Key = "mail", Attempts = 1 });
+
+        await cluster.AdvanceAsync(FromDays(10));
+
+        Assert.Empty((await cluster.Client.ListAsync(new() { States = { WorkflowState.Failed } })).Workflows);
+    }
+
+    [Fact]
+    public async Task A_failed_job_stays_by_default_and_releases_its_key()
+    {
+        await using var cluster = Start(setsRetention: false);
         var first = await cluster.Client.EnqueueAsync<Mailer>(m => m.Send(), new() { Key = "mail", Attempts = 1 });
         await cluster.AdvanceAsync(FromDays(10));
 
@@ -18,8 +29,7 @@ public sealed class KeptFailureTests
         await cluster.SettleAsync();
 
         var failed = await cluster.Client.ListAsync(new() { States = { WorkflowState.Failed } });
-        string[] expected = setsRetention ? [second.Id] : [second.Id, first.Id];
-        Assert.Equal(expected, failed.Workflows.Select(static run => run.WorkflowId));
+        Assert.Equal([second.Id, first.Id], failed.Workflows.Select(static run => run.WorkflowId));
         Assert.Equal(second.Id, (await cluster.Client.FindAsync("mail"))!.Id);
     }
 
