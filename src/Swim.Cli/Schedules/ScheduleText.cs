@@ -43,6 +43,7 @@ internal static class ScheduleText
     private static IEnumerable<string> LinesOf(Schedule schedule)
     {
         yield return $"schedule {schedule.Name}: {schedule.WorkflowName} at '{schedule.Cron}' in {schedule.TimeZone}{(schedule.Paused ? ", paused" : "")}";
+        if (schedule.Undeclared) yield return "its application no longer declares it";
         if (schedule.Description.Length > 0) yield return $"runs {schedule.Description}";
         yield return $"overlap {schedule.Overlap}, catch-up {schedule.CatchUp}{FormatDuration(" within", schedule.CatchUpWindowMs)}{FormatDuration(", jitter", schedule.JitterMs)}";
         if (schedule.SavedBy.Length > 0) yield return $"saved by {schedule.SavedBy}";

@@ -35,6 +35,20 @@ internal sealed record DeclaredSchedule(ScheduleDeclaration Declaration, CreateS
 {
     /// <summary>Gets the headers that the declaration names, including those that it removes with a null value.</summary>
     public IEnumerable<string> NamedHeaders { get; init; } = [];
+
+    /// <summary>Gets whether the schedule runs a typed flow, whose document is named after the schedule.</summary>
+    public bool IsFlow { get; init; }
+
+    /// <summary>Returns true if the other declaration differs from this one only in its name.</summary>
+    public bool IsRenameOf(ScheduleDeclaration other)
+    {
+        if (Request is null) return false;
+        var renamed = new CreateScheduleRequest(Request) { Name = other.Name };
+        var member = $"\"name\":\"{Request.Name}\"";
+        if (IsFlow && Request.Document.Split(member, 2) is [var before, var after])
+            renamed.Document = $"{before}\"name\":\"{other.Name}\"{after}";
+        return DeclaredSchedules.HashOf(renamed) == other.Hash;
+    }
 }
 
 /// <summary>
@@ -84,8 +98,8 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
         if (errors.Count > 0) throw new InvalidOperationException(string.Join("\n- ", errors.Prepend("The schedules cannot be declared:")));
     }
 
-    // The order of labels and headers must not affect the hash.
-    private static string HashOf(CreateScheduleRequest request)
+    /// <summary>Returns the hash of a schedule's settings, which doesn't depend on the order of its labels and headers.</summary>
+    public static string HashOf(CreateScheduleRequest request)
     {
         var sorted = request.Clone();
         sorted.Labels.Clear();
@@ -122,7 +136,7 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
             if (request is not null) HeaderRules.ValidateAndCopy(request.Headers, headers!, schedule.Name);
             if (request is not null) services.GetRequiredService<EnqueueHooks>().AddFailureHandler(request, handlers.Lookup);
             if (request is not null) VaryingArgumentFinder.RejectClockReading(request.InputJson);
-            return CreateDeclared(declaration, request) with { NamedHeaders = schedule.Headers.Keys };
+            return CreateDeclared(declaration, request) with { NamedHeaders = schedule.Headers.Keys, IsFlow = schedule.Call is null };
         }
         catch (Exception error) when (error is ArgumentException or InvalidOperationException or NotSupportedException)
         {

@@ -23,7 +23,10 @@ public static class ScheduleCalls
     /// The arguments are evaluated once, during this call, except for <see cref="SwimJob.Tick"/>. If the cron expression or time zone is
     /// invalid or ambiguous, the application fails at startup.
     /// </para>
-    /// <para>Deleting this call doesn't stop the recurring job. Replace it with <see cref="RemoveSchedule"/>.</para>
+    /// <para>
+    /// If you delete this call, the schedule is paused once no running instance has declared it for a minute. Declaring it again resumes
+    /// it, unless an operator has paused it too. To delete the schedule, call <see cref="RemoveSchedule"/>.
+    /// </para>
     /// </remarks>
     /// <typeparam name="TTasks">The class or interface that declares the handler.</typeparam>
     /// <param name="swim">The builder of the node or worker.</param>
@@ -77,8 +80,8 @@ public static class ScheduleCalls
 
     /// <summary>Deletes a schedule that this application previously declared with <c>AddSchedule</c>.</summary>
     /// <remarks>
-    /// The schedule is deleted when no running instance declares it any longer. A paused schedule isn't deleted. Removing the
-    /// <c>AddSchedule</c> call without calling this method leaves the schedule running.
+    /// The schedule is deleted when no running instance declares it any longer. A schedule that an operator has paused isn't
+    /// deleted. Removing the <c>AddSchedule</c> call without calling this method only pauses the schedule.
     /// </remarks>
     /// <param name="swim">The builder of the node or worker.</param>
     /// <param name="name">The schedule name.</param>

@@ -16,9 +16,10 @@ internal sealed class ScheduleKeeper : PeriodicService
     public static readonly TimeSpan WarningDelay = TimeSpan.FromHours(1);
 
     private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromMinutes(1));
+    private static readonly TimeSpan PendingPausePeriod = TimeSpan.FromSeconds(10);
 
     private readonly List<ScheduleReconciler> _reconcilers;
-    private readonly OrphanScheduleFinder _orphans;
+    private readonly SortedDictionary<string, UndeclaredSchedulePauser> _pausersByNamespace = new(StringComparer.Ordinal);
     // The schedule changes that the application made before a node was available.
     private readonly EarlySchedules? _early;
     private volatile string? _problem;
@@ -27,8 +28,13 @@ internal sealed class ScheduleKeeper : PeriodicService
     public ScheduleKeeper(DeclaredSchedules declared, SwimClient client, WorkerState worker, ILoggerFactory loggers)
     {
         var log = loggers.CreateLogger(ScheduleLog.Category);
-        _reconcilers = [.. declared.All.Select(schedule => new ScheduleReconciler(schedule, client.IgnoringTransactions, log))];
-        _orphans = new OrphanScheduleFinder(declared, client, log);
+        var direct = client.IgnoringTransactions;
+        var namespaces = declared.All.Select(static schedule => schedule.Declaration.Namespace);
+        foreach (var name in namespaces.Union([DeclaredSchedules.DefaultNamespace]))
+            _pausersByNamespace[name] = new UndeclaredSchedulePauser(declared, name, direct, log);
+        // Removals come first, so that a renamed schedule's old name is gone before the new one starts.
+        _reconcilers = [.. declared.All.OrderByDescending(static schedule => schedule.Declaration.Removes)
+            .Select(schedule => new ScheduleReconciler(schedule, _pausersByNamespace[schedule.Declaration.Namespace], direct, log))];
         _early = client.Environment.EarlySchedules;
         _early?.Held += Wake;
         // After an outage, a separate worker doesn't wait for the rest of its retry delay.
@@ -47,18 +53,19 @@ internal sealed class ScheduleKeeper : PeriodicService
     public override async Task<TimeSpan?> RunAsync(CancellationToken cancel)
     {
         var shouldRetry = _early is not null && !await _early.TrySaveAsync(cancel).ConfigureAwait(false);
+        foreach (var pauser in _pausersByNamespace.Values) await pauser.RunAsync(cancel).ConfigureAwait(false);
         foreach (var schedule in _reconcilers)
         {
             shouldRetry |= !await schedule.TryReconcileAsync(cancel).ConfigureAwait(false);
             UpdateProblem();
         }
 
-        await _orphans.SearchIfDueAsync(cancel).ConfigureAwait(false);
         UpdateProblem();
         _failures = shouldRetry ? _failures + 1 : 0;
-        return shouldRetry ? Backoff.After(_failures, TimeSpan.Zero) : null;
+        if (shouldRetry) return Backoff.After(_failures, TimeSpan.Zero);
+        return _pausersByNamespace.Values.Any(static pauser => pauser.IsPausePending) ? PendingPausePeriod : null;
     }
 
-    private void UpdateProblem() =>
-        _problem = _reconcilers.Find(static schedule => schedule.Problem is not null)?.Problem ?? _orphans.Problem;
+    private void UpdateProblem() => _problem = _reconcilers.Find(static schedule => schedule.Problem is not null)?.Problem
+        ?? _pausersByNamespace.Values.FirstOrDefault(static pauser => pauser.Problem is not null)?.Problem;
 }

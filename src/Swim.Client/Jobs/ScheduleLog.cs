@@ -7,9 +7,9 @@ internal static partial class ScheduleLog
 {
     public const string Category = "Swim.Schedules";
 
-    public const string OrphanAdvice = "Declare it with AddSchedule, or delete it with RemoveSchedule";
-
-    /// <summary>A <see href="docs/guide/schedules.md">schedule</see> was created, replaced or deleted to match your code.</summary>
+    /// <summary>
+    /// A <see href="docs/guide/schedules.md">schedule</see> was created, replaced, resumed or deleted to match your code.
+    /// </summary>
     [LoggerMessage(2020, LogLevel.Information, "Schedule {Schedule} is {Change} as the code declares")]
     public static partial void Changed(ILogger log, string schedule, string change);
 
@@ -27,11 +27,11 @@ internal static partial class ScheduleLog
     public static partial void Waits(ILogger log, LogLevel level, string schedule, string reason);
 
     /// <summary>
-    /// A schedule is still active, but no instance has declared it for an hour. Declare it with <c>AddSchedule</c>, or delete it with
-    /// <c>RemoveSchedule</c>.
+    /// A schedule was paused because no running instance of its application declares it. Resume it with <c>AddSchedule</c>, or delete it
+    /// with <c>RemoveSchedule</c>.
     /// </summary>
-    [LoggerMessage(2023, LogLevel.Warning, "Schedule {Schedule} still runs, but no instance has declared it for an hour. " + OrphanAdvice)]
-    public static partial void Orphaned(ILogger log, string schedule);
+    [LoggerMessage(2175, LogLevel.Information, "Schedule {Schedule} is paused, because no running instance of its application declares it")]
+    public static partial void PausedAsUndeclared(ILogger log, string schedule);
 
     /// <summary>The check for schedules that are no longer declared couldn't run.</summary>
     [LoggerMessage(2024, LogLevel.Debug, "The search for schedules that are no longer declared failed: {Reason}")]

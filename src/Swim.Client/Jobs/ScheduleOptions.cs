@@ -43,7 +43,8 @@ public sealed record ScheduleOptions
     public ScheduleCatchUp CatchUp { get; init; }
 
     /// <summary>
-    /// Gets how late an occurrence can be and still run. The default and the maximum are the nodes' grace period, normally 24 hours.
+    /// Gets how late an occurrence can be and still run, up to the nodes' grace period, which is normally 24 hours. By default, the most
+    /// recent occurrence runs however late it is, and the grace period applies to the others.
     /// </summary>
     public TimeSpan? CatchUpWindow { get; init; }
 
@@ -108,7 +109,7 @@ public enum ScheduleOverlap
 /// </summary>
 public enum ScheduleCatchUp
 {
-    /// <summary>Only the most recent occurrence runs. This is the default.</summary>
+    /// <summary>Only the most recent occurrence runs, however long the outage was. This is the default.</summary>
     Latest = 0,
 
     /// <summary>Every missed occurrence within <see cref="ScheduleOptions.CatchUpWindow"/> runs, in order.</summary>

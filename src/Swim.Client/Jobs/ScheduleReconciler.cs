@@ -7,9 +7,9 @@ namespace Swim.Client.Jobs;
 
 /// <summary>
 /// Makes one stored schedule match its declaration in code, by creating, replacing or deleting it. <c>ScheduleKeeper</c> calls it every
-/// minute. The code controls the settings, whereas operators control whether the schedule is paused. See docs/internals/execution.md.
+/// minute. The code controls the settings, but never ends an operator's pause. See docs/internals/execution.md.
 /// </summary>
-internal sealed class ScheduleReconciler(DeclaredSchedule declared, SwimClient client, ILogger log)
+internal sealed class ScheduleReconciler(DeclaredSchedule declared, UndeclaredSchedulePauser pauser, SwimClient client, ILogger log)
 {
     private const string Disagreement = "Another instance of this application declares it differently. Finish the rollout, and check "
         + "that no argument or option differs between instances, as a time or a new Guid does.";
@@ -53,12 +53,19 @@ internal sealed class ScheduleReconciler(DeclaredSchedule declared, SwimClient c
         if (stored?.Labels.GetValueOrDefault(DeclaredSchedules.Label) is { } owner && owner != _declaration.Application)
             return $"It belongs to the application '{owner}'. Choose another name, or delete that schedule.";
         await _stallMonitor.CheckAsync(stored, cancel).ConfigureAwait(false);
+        var isStarting = !_declaration.Removes && stored is null or { Undeclared: true };
+        if (isStarting && await pauser.FindReasonToWaitAsync(declared, cancel).ConfigureAwait(false) is { } reason)
+        {
+            ReportWaiting(reason);
+            return null;
+        }
+
         var isAsDeclared = declared.Request is { } request
             ? await TryCreateAsync(request, cancel).ConfigureAwait(false)
-            : stored is null or { Paused: true };
+            : stored is null or { Paused: true, Undeclared: false };
         if (isAsDeclared) EndWait();
         else await ChangeIfAgreedAsync(stored, cancel).ConfigureAwait(false);
-        if (isAsDeclared && stored is null && !_declaration.Removes) ScheduleLog.Changed(log, _declaration.Name, "created");
+        if (isAsDeclared && isStarting) ScheduleLog.Changed(log, _declaration.Name, stored is null ? "created" : "resumed");
         return null;
     }
 

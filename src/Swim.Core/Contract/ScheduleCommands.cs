@@ -55,7 +55,8 @@ internal sealed record ScheduleCommand(string Namespace, string Name, ScheduleAc
 
     internal override bool IsRead => Action == ScheduleAction.Get;
 
-    internal override int RequiredLevel => CanonicalWorkflow.LevelOf(Definition.Span);
+    internal override int RequiredLevel =>
+        Action == ScheduleAction.PauseUndeclared ? ClusterVersion.V7 : CanonicalWorkflow.LevelOf(Definition.Span);
 
     internal override int Bucket => Buckets.BucketOf(Id.Place);
 
@@ -73,7 +74,7 @@ internal sealed record ScheduleCommand(string Namespace, string Name, ScheduleAc
             command.Range.Write(ref to);
             to.Write(command.RequestId);
         },
-        static (ref from, ns, _) => new(ns, from.ReadText(1_024), from.ReadOneOf(ScheduleAction.Get, ScheduleAction.SetCron))
+        static (ref from, ns, _) => new(ns, from.ReadText(1_024), from.ReadOneOf(ScheduleAction.Get, ScheduleAction.PauseUndeclared))
         {
             Timing = ScheduleTiming.Read(ref from),
             Definition = from.ReadBinary(DocumentBytesMax),
@@ -129,6 +130,9 @@ internal enum ScheduleAction : byte
 
     /// <summary>Changes only the cron expression.</summary>
     SetCron,
+
+    /// <summary>Pauses a schedule that its application no longer declares, until it is saved again or resumed.</summary>
+    PauseUndeclared,
 }
 
 /// <summary>The reply to a <c>ScheduleCommand</c>: the schedule, or null if it has been deleted, and how durable that state is.</summary>

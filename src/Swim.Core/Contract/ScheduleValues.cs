@@ -13,7 +13,8 @@ namespace Swim.Core.Contract;
 /// <param name="Overlap">What happens if the previous run hasn't finished.</param>
 /// <param name="CatchUp">Which missed occurrences still run.</param>
 /// <param name="WindowMs">
-/// The maximum age of a missed occurrence that still runs. Zero means the cluster's grace period, which is also the upper limit.
+/// The maximum age of a missed occurrence that still runs, up to the cluster's grace period. With zero, the newest occurrence runs at any
+/// age, and the grace period applies to the others.
 /// </param>
 internal sealed record ScheduleTiming(
     string Cron, string Zone = "UTC", long JitterMs = 0, OverlapPolicy Overlap = default, CatchUpPolicy CatchUp = default,
@@ -123,6 +124,9 @@ internal sealed record ScheduleView(
     /// <summary>The newest run. It has the default value if there is no run.</summary>
     internal LastRun LastRun { get; init; }
 
+    /// <summary>True if the schedule is paused only because its application no longer declares it.</summary>
+    internal bool IsUndeclared { get; init; }
+
     internal static WireForm<ScheduleView> Form { get; } = new WireForm<ScheduleView>(
         8,
         static (ref to, view) =>
@@ -146,5 +150,9 @@ internal sealed record ScheduleView(
         .Then(
             static view => view.LastRun != default,
             static (ref to, view) => view.LastRun.Write(ref to),
-            static (ref from, view) => view with { LastRun = LastRun.Read(ref from) });
+            static (ref from, view) => view with { LastRun = LastRun.Read(ref from) })
+        .Then(
+            static view => view.IsUndeclared,
+            static (ref to, view) => to.Write(view.IsUndeclared),
+            static (ref from, view) => view with { IsUndeclared = from.ReadBoolean() });
 }

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Swim.Client.Jobs;
 using Swim.Core.Membership;
+using Swim.Core.Primitives;
 using Swim.Node.Calls;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
@@ -49,7 +50,12 @@ internal static class DeclarationCollector
             incompleteReason = Array.Find(responses, static response => response.Incomplete.Length > 0)?.Incomplete;
         }
 
-        return new ListDeclarationsResponse { Schedules = { declarations }, Incomplete = incompleteReason ?? "" };
+        return new ListDeclarationsResponse
+        {
+            Schedules = { declarations },
+            Incomplete = incompleteReason ?? "",
+            CanPauseUndeclared = node.ClusterLevel >= ClusterVersion.V7,
+        };
     }
 
     private static async Task<ListDeclarationsResponse> QueryMemberAsync(

@@ -72,6 +72,7 @@ internal static class ScheduleMapping
         CatchUp = EnumName.Lower(view.Timing.CatchUp),
         CatchUpWindowMs = view.Timing.WindowMs,
         Paused = view.IsPaused,
+        Undeclared = view.IsUndeclared,
         NextTicks =
             { OccurrencesOf(view.Timing, nowMs).Take(view.IsPaused
                 ? 0

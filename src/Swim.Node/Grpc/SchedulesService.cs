@@ -66,8 +66,11 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         return schedule;
     }
 
-    public override Task<Schedule> PauseSchedule(ScheduleRequest request, ServerCallContext context) =>
-        SendAndConvertAsync(CommandOf(request.Namespace, request.Name, ScheduleAction.Pause, context), context);
+    public override Task<Schedule> PauseSchedule(ScheduleRequest request, ServerCallContext context)
+    {
+        var action = request.Undeclared ? ScheduleAction.PauseUndeclared : ScheduleAction.Pause;
+        return SendAndConvertAsync(CommandOf(request.Namespace, request.Name, action, context), context);
+    }
 
     public override Task<Schedule> ResumeSchedule(ScheduleRequest request, ServerCallContext context) =>
         SendAndConvertAsync(CommandOf(request.Namespace, request.Name, ScheduleAction.Resume, context), context);

@@ -47,6 +47,46 @@ public sealed class CatchUpTests
         Assert.Equal(5, journal.Lines.Count);
     }
 
+    [Theory]
+    [InlineData(ScheduleCatchUp.Latest, 3, 0, "02"), InlineData(ScheduleCatchUp.Latest, 40, 0, "03")]
+    [InlineData(ScheduleCatchUp.All, 3, 0, "02"), InlineData(ScheduleCatchUp.None, 3, 0, ""), InlineData(ScheduleCatchUp.Latest, 3, 12, "")]
+    public async Task The_newest_missed_occurrence_runs_once_after_any_outage(ScheduleCatchUp catchUp, int days, int window, string month)
+    {
+        var options = new ScheduleOptions { CatchUp = catchUp, CatchUpWindow = window > 0 ? TimeSpan.FromHours(window) : null };
+        await using var cluster = Clusters.Mailing(
+            out var journal, swim => swim.AddSchedule<Mailer>("monthly", "0 2 1 * *", m => m.Digest(SwimJob.Tick), options),
+            new() { Start = Clusters.Start.AddDays(30) });
+
+        // The second outage outlasts the run's retention.
+        foreach (var outage in new[] { days, 10, 2 })
+        {
+            await cluster.KillAsync();
+            await cluster.AdvanceAsync(TimeSpan.FromDays(outage));
+            await cluster.RestartAsync();
+            await cluster.AdvanceAsync(TimeSpan.FromMinutes(10));
+        }
+
+        Assert.Equal(month.Length > 0 ? [$"digest 2026-{month}-01 02:00:00Z"] : [], journal.Lines);
+    }
+
+    [Fact]
+    public async Task A_skipped_occurrence_does_not_run_when_the_policy_changes()
+    {
+        await using var cluster = Clusters.Mailing(out var journal);
+        await SaveAsync(ScheduleCatchUp.None);
+        await cluster.KillAsync();
+        await cluster.AdvanceAsync(TimeSpan.FromDays(3));
+        await cluster.RestartAsync();
+
+        await SaveAsync(ScheduleCatchUp.Latest);
+        await cluster.AdvanceAsync(TimeSpan.FromDays(5));
+
+        Assert.Equal(["digest 2026-01-08 02:00:00Z"], journal.Lines);
+
+        Task SaveAsync(ScheduleCatchUp catchUp) =>
+            cluster.Client.SetScheduleAsync<Mailer>("weekly", "0 2 * * THU", m => m.Digest(SwimJob.Tick), new() { CatchUp = catchUp });
+    }
+
     [Fact]
     public async Task That_also_holds_where_the_stop_covers_several_ticks()
     {

@@ -83,23 +83,6 @@ public sealed class DeclaredScheduleTests
     }
 
     [Fact]
-    public async Task A_schedule_that_is_no_longer_declared_stays_and_is_reported_after_an_hour()
-    {
-        await using var cluster = Clusters.Mailing(out _, static swim => Named(swim));
-        await cluster.Client.CreateScheduleAsync(ByHand("left", "shop"));
-        await cluster.Client.CreateScheduleAsync(ByHand("manual", null));
-
-        await cluster.AdvanceAsync(TimeSpan.FromMinutes(30));
-        Assert.Equal(HealthStatus.Healthy, (await HealthAsync(cluster)).Status);
-        await cluster.AdvanceAsync(TimeSpan.FromMinutes(61));
-        Assert.Contains("No instance declares the schedule 'left'", (await HealthAsync(cluster)).Description);
-        await cluster.Client.DeleteScheduleAsync(new() { Name = "left" });
-        await cluster.AdvanceAsync(TimeSpan.FromMinutes(11));
-
-        Assert.Equal(HealthStatus.Healthy, (await HealthAsync(cluster)).Status);
-    }
-
-    [Fact]
     public async Task An_instance_that_is_cut_off_changes_nothing()
     {
         await using var cluster = Clusters.Mailing(out _, Declare, new() { Nodes = 3 });

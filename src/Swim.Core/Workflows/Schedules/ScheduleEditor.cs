@@ -22,7 +22,14 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
     /// <summary>Applies the command and returns null, or returns the reason to reject it. A read or a trigger is only validated.</summary>
     public Refused? Apply()
     {
-        if (command.Action is ScheduleAction.Create or ScheduleAction.Replace) return Save();
+        if (LevelRequirements.CheckCanStore(turn, store, command) is { } notYet) return notYet;
+        if (command.Action is ScheduleAction.Create or ScheduleAction.Replace)
+        {
+            // An application saves each schedule that it declares every minute, so a save means that the schedule is wanted again.
+            var failure = Save();
+            if (failure is null) SetUndeclared(false);
+            return failure;
+        }
 
         // Deleting a schedule that is already deleted succeeds for as long as its head remains.
         if (_existing is null)
@@ -30,6 +37,7 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
         if (CheckGrants(_existing.Stored) is { } rejection) return rejection;
         if (command.Action == ScheduleAction.SetCron) return SetCron(_existing.Cells, _existing.Stored);
         if (command.Action is ScheduleAction.Pause or ScheduleAction.Resume) SetPause(command.Action == ScheduleAction.Pause);
+        if (command.Action == ScheduleAction.PauseUndeclared) SetUndeclared(true);
         if (command.Action == ScheduleAction.Backfill) Write(CellKind.Backfill, CellPayloads.Write(command.Range.Write));
         if (command.Action == ScheduleAction.Delete) Delete();
         return null;
@@ -49,7 +57,6 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
     private Refused? Save()
     {
         const int ToolsMax = 200;
-        if (LevelRequirements.CheckCanStore(turn, store, command) is { } notYet) return notYet;
         if (store.ParseDefinition(command.Definition) is not { } definition) return LevelRequirements.NotReadable;
         if (command.Action == ScheduleAction.Create && _existing is not null) return IsSame(_existing) ? null : AlreadyExists();
         var tools = GuardedTools.Of(definition).Union(command.Options is { FailureHandler: [_, ..] handler } ? [handler] : []).ToList();
@@ -64,7 +71,7 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
             && (old.Cron, old.Zone) == (timing.Cron, timing.Zone);
 
         // Occurrences count from `sinceMs`, so a changed cron expression or time zone doesn't run any occurrences in the past.
-        var sinceMs = hasSameOccurrences ? _existing!.Stored.SinceMs : turn.Now.WallMs;
+        var sinceMs = hasSameOccurrences ? SinceMsOf(_existing!) : turn.Now.WallMs;
         if (_existing is null) Initialize();
         var timestamp = writes.NextTimestamp();
         var (document, input) = (WriteChunks(timestamp, command.Definition), WriteChunks(timestamp, command.Input));
@@ -74,6 +81,12 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
         writes.Write(timestamp, KeyOf(CellKind.Schedule), CellPayloads.Write(stored.Write));
         return null;
     }
+
+    // A more generous catch-up policy or window must not bring back the occurrences that the old one has skipped.
+    private long SinceMsOf(ScheduleState old) =>
+        (old.Stored.Timing.CatchUp, old.Stored.Timing.WindowMs) == (command.Timing.CatchUp, command.Timing.WindowMs)
+            ? old.Stored.SinceMs
+            : old.SkippedUntilMs ?? old.Stored.SinceMs;
 
     private Refused? SetCron(WorkflowCells cells, StoredSchedule old)
     {
@@ -167,7 +180,16 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
     // Occurrences count from the time of the resume, so resuming a schedule that isn't paused must write nothing.
     private void SetPause(bool isPaused)
     {
-        if (isPaused || _existing!.IsPaused) Write(CellKind.Paused, CellPayloads.Write((ref writer) => writer.Write(isPaused)));
+        if (isPaused || _existing!.IsPausedByOperator) Write(CellKind.Paused, CellPayloads.Write((ref writer) => writer.Write(isPaused)));
+        if (!isPaused) SetUndeclared(false);
+    }
+
+    // The state is read again, because a schedule that has just been created may have inherited the register from a deleted one.
+    private void SetUndeclared(bool isUndeclared)
+    {
+        if (ScheduleState.Of(turn, store, command.Id) is not { } schedule || schedule.IsUndeclared == isUndeclared) return;
+        var payload = CellPayloads.Write((ref writer) => writer.Write(isUndeclared));
+        writes.Write(KeyOf(CellKind.Paused, ScheduleState.UndeclaredSubkey), payload);
     }
 
     // Deleting writes an empty version. The garbage collector writes the tombstone later, once every member has that version.

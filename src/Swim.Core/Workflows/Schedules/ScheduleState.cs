@@ -26,7 +26,7 @@ internal readonly record struct DueOccurrence(long OccurrenceMs, long AtMs, bool
 /// A snapshot of a schedule, derived from its cells and the current time. It determines which occurrence is next, applying the pause,
 /// backfill, jitter and catch-up policy, and builds the submission for an occurrence. All times are in Unix milliseconds.
 /// </summary>
-internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, StoredSchedule stored)
+internal sealed class ScheduleState(TurnContext turn, CellStore store, WorkflowCells cells, StoredSchedule stored)
 {
     /// <summary>
     /// An occurrence counts as missed if it is this late after its maximum jitter. Failover to another node takes less time, so it causes
@@ -45,7 +45,14 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
     private const int JitterChecksMax = 512;
 
     private readonly Cell? _pause = cells.Find(CellKind.Paused, default);
+    private readonly Cell? _undeclared = cells.Find(CellKind.Paused, UndeclaredSubkey);
     private readonly Cell? _backfill = cells.Find(CellKind.Backfill, default);
+
+    /// <summary>
+    /// The subkey of the pause for a schedule that its application no longer declares. That pause has a register of its own, so that ending
+    /// it can never overwrite an operator's pause.
+    /// </summary>
+    public static Subkey UndeclaredSubkey => new(1);
 
     public WorkflowCells Cells => cells;
 
@@ -56,7 +63,12 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
     public ScheduleProgress Progress { get; } =
         ProgressCells.Read(cells, stored.SinceMs, FutureThresholdMs(turn), cells.Find(CellKind.Backfill, default)?.Timestamp.Value);
 
-    public bool IsPaused => _pause is not null && CellPayloads.Read(_pause, static (ref from) => from.ReadBoolean());
+    public bool IsPaused => IsPausedByOperator || IsUndeclared;
+
+    public bool IsPausedByOperator => IsSet(_pause);
+
+    /// <summary>True if the schedule was paused because its application no longer declares it.</summary>
+    public bool IsUndeclared => IsSet(_undeclared);
 
     /// <summary>
     /// The times of the schedule's occurrences. Null if this node can't parse the cron expression or doesn't know the time zone.
@@ -67,10 +79,21 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
     /// The time after which occurrences have yet to be handled. It is the latest of the last handled occurrence, the time at which the
     /// timing was set, and the last pause or resume.
     /// </summary>
-    public long HandledUntilMs =>
-        Math.Max(Math.Max(ClampToPast(Progress.TickMs), stored.SinceMs), ClampToPast(_pause?.Timestamp.PhysicalMs ?? 0));
+    public long HandledUntilMs => Math.Max(
+        Math.Max(ClampToPast(Progress.TickMs), stored.SinceMs),
+        Math.Max(ClampToPast(_pause?.Timestamp.PhysicalMs ?? 0), ClampToPast(_undeclared?.Timestamp.PhysicalMs ?? 0)));
+
+    /// <summary>
+    /// The time up to which the catch-up policy has given up on occurrences that the progress doesn't cover yet, or null if there are none.
+    /// </summary>
+    public long? SkippedUntilMs =>
+        Math.Min(NextRegular()?.OccurrenceMs ?? NowMs, NowMs) - 1 is var untilMs && Occurrences?.Next(HandledUntilMs) <= untilMs
+            ? untilMs
+            : null;
 
     private long NowMs => turn.Now.WallMs;
+
+    private long GraceMs => (long)turn.Settings.Forgetting.Grace.TotalMilliseconds;
 
     // The remaining range of the backfill, or the default value if nothing remains.
     private TickRange Backfill
@@ -87,7 +110,7 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
     public static ScheduleState? Of(TurnContext turn, CellStore store, WorkflowId id) =>
         store.Find(id) is { IsQuarantined: false } cells && StoredSchedule.Of(cells) is { } stored
         && DefinitionValue.IsPossibleName(stored.Name) && DefinitionValue.IsPossibleName(cells.Submission!.Namespace)
-            ? new(turn, cells, stored)
+            ? new(turn, store, cells, stored)
             : null;
 
     public ScheduleView View(string problem, long missed) =>
@@ -95,6 +118,7 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
         {
             Labels = cells.BytesOf(stored.Definition) is { } definition ? CanonicalWorkflow.LabelsOf(definition.Span) : [],
             LastRun = LastRunCell.Read(cells, Progress.Run),
+            IsUndeclared = IsUndeclared && !IsPausedByOperator,
         };
 
     /// <summary>
@@ -177,6 +201,8 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
     // Any stored time beyond this threshold is further ahead than the tolerated clock error.
     private static long FutureThresholdMs(TurnContext turn) => turn.Now.WallMs + HybridLogicalClock.HoldAheadMs;
 
+    private static bool IsSet(Cell? flag) => flag is not null && CellPayloads.Read(flag, static (ref from) => from.ReadBoolean());
+
     private ScheduleProgress ProgressWithSkipped(long count) =>
         Progress with { Skipped = Math.Min(Progress.Skipped + count, Packed.CountMax) };
 
@@ -193,7 +219,10 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
     private DueOccurrence? NextRegular()
     {
         var (timing, missedBefore) = (stored.Timing, NowMs - stored.Timing.JitterMs - MissedAfterMs);
-        if (FirstInWindow(HandledUntilMs) is not { } occurrenceMs) return null;
+        var first = FirstInWindow(HandledUntilMs);
+        if ((first is null || first > NowMs) && NewestBeyondGrace() is { } overdue)
+            return OccurrenceAt(overdue, mustQueue: timing.CatchUp == CatchUpPolicy.All);
+        if (first is not { } occurrenceMs) return null;
         if (occurrenceMs >= missedBefore || (Progress.IsQueueing && timing.Overlap == OverlapPolicy.Queue))
             return OccurrenceAt(occurrenceMs, false);
         return timing.CatchUp switch
@@ -204,14 +233,25 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
         };
     }
 
-    // Returns the first occurrence after the given time that is still within the catch-up window.
+    // Returns the newest unhandled occurrence in the past, which runs at any age unless the schedule's settings rule that out. Below level
+    // 7, an occurrence is skipped after the grace period without any record, so those that were that old when the level rose stay skipped.
+    private long? NewestBeyondGrace()
+    {
+        if (stored.Timing is not { WindowMs: 0, CatchUp: not CatchUpPolicy.None }) return null;
+        if (store.System.Level.ActiveSinceMs(ClusterVersion.V7) is not { } levelMs) return null;
+        return Occurrences?.Next(Math.Max(HandledUntilMs, levelMs - GraceMs)) is { } missed && missed <= NowMs
+            ? LatestStarted(missed)
+            : null;
+    }
+
+    // Returns the first occurrence after the given time that is still within the catch-up window, which is at most the grace period.
     private long? FirstInWindow(long afterMs)
     {
-        var (timing, graceMs) = (stored.Timing, (long)turn.Settings.Forgetting.Grace.TotalMilliseconds);
+        var (timing, graceMs) = (stored.Timing, GraceMs);
         var windowMs = timing.WindowMs == 0 ? graceMs : Math.Min(graceMs, Math.Max(MissedAfterMs, timing.WindowMs));
         var occurrenceMs = Occurrences?.Next(Math.Max(afterMs, NowMs - timing.JitterMs - windowMs));
 
-        // A run that was deleted immediately keeps its key only for the grace period, so an older occurrence could run twice.
+        // Jitter doesn't extend the window beyond the grace period.
         for (var checks = 0; occurrenceMs is { } old && NowMs - JitteredStartOf(old) >= graceMs; checks++)
             occurrenceMs = Occurrences!.Next(checks < JitterChecksMax ? old : NowMs - graceMs);
         return occurrenceMs;

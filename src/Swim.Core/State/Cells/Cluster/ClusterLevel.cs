@@ -14,6 +14,7 @@ internal sealed record LevelRaised(int Level) : Output;
 /// </summary>
 internal sealed class ClusterLevel
 {
+    private List<(int Level, long SinceMs)> _raises = [];
     private long _bucketVersion;
     private int _reported;
 
@@ -25,6 +26,9 @@ internal sealed class ClusterLevel
 
     /// <summary>Returns true if the cluster may store and send what needs this level.</summary>
     public bool IsActive(int level) => level <= Value;
+
+    /// <summary>Returns when the cluster began to use a level above the minimum, in Unix milliseconds, or null if it hasn't yet.</summary>
+    public long? ActiveSinceMs(int level) => _raises.Where(raise => raise.Level >= level).Min(static raise => (long?)raise.SinceMs);
 
     /// <summary>Rereads the system bucket if it has changed. Returns true if the stored level has increased since the last call.</summary>
     public bool Refresh(CellStore store)
@@ -41,8 +45,8 @@ internal sealed class ClusterLevel
         _bucketVersion = bucket.Version;
 
         // Each level that has been used has its own cell, whose subkey is the level.
-        var levels = bucket.Cells.Where(static cell => cell.Key.Kind == CellKind.LevelRaised)
-            .Select(static cell => (int)cell.Key.Subkey.A);
-        return Stored = Math.Max(Stored, levels.DefaultIfEmpty(0).Max());
+        _raises = [.. bucket.Cells.Where(static cell => cell.Key.Kind == CellKind.LevelRaised)
+            .Select(static cell => ((int)cell.Key.Subkey.A, cell.Timestamp.PhysicalMs))];
+        return Stored = Math.Max(Stored, _raises.Select(static raise => raise.Level).DefaultIfEmpty(0).Max());
     }
 }
