@@ -42,6 +42,11 @@ internal sealed record SealingOptions
     /// </summary>
     internal TimeSpan CleanupTimeout => RewriteAfter / 120;
 
+    /// <summary>
+    /// How long deleted data stays in the log and the checkpoint before the checkpoints that erase it begin. The default is 50 minutes.
+    /// </summary>
+    internal TimeSpan LogErasureDelay => RewriteAfter / 24;
+
     /// <summary>The time for which a loaded archive entry stays in memory. The default is 2 seconds.</summary>
     internal TimeSpan LoadedLifetime { get; init; } = TimeSpan.FromSeconds(2);
 

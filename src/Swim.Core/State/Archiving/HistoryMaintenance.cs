@@ -16,6 +16,7 @@ internal sealed class HistoryMaintenance
     private readonly HistoryFileRemover _remover;
     private readonly HistoryFileRepairer _repairer;
     private readonly UnreadableEntryExpirer _unreadableExpirer;
+    private readonly LogEraser _logEraser;
 
     public HistoryMaintenance(TurnContext turn, CellStore store, Replicator replicator, OwnerMemoryMonitor memory, ArchivingPolicy policy)
     {
@@ -28,6 +29,7 @@ internal sealed class HistoryMaintenance
         _remover = new HistoryFileRemover(turn, store, memory, jobs, loader.Options);
         _repairer = new HistoryFileRepairer(turn, store, replicator, jobs);
         _unreadableExpirer = new UnreadableEntryExpirer(turn, store, replicator);
+        _logEraser = new LogEraser(turn, store, loader.Options);
     }
 
     public Archiver Archiver { get; }
@@ -46,6 +48,7 @@ internal sealed class HistoryMaintenance
         Archiver.OnTick();
         if (_store.History.All.Count > 0) MaintainFiles();
         _remover.OnTick();
+        _logEraser.OnTick();
     }
 
     private void MaintainFiles()

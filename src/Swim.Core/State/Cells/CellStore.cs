@@ -390,23 +390,26 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
             _lastLocalWrites.Record(Writer, reader.ReadInt32(), reader.ReadUInt64());
         if (fields > MetaFields - 2) clock.RestoreBound(new HlcTimestamp(reader.ReadUInt64()));
         if (fields > MetaFields - 1) VoterRoll = VoterRoll.Read(ref reader);
+        if (fields > MetaFields && reader.ReadBoolean()) Resources.Removals.OnRemoved();
     }
 
     /// <summary>
     /// Encodes the node-wide state for a checkpoint: <c>[writer, latest timestamp, [bucket, last local write, …], timestamp bound,
     /// voters]</c>. The third field covers dropped buckets. The latest timestamp is needed because an overwritten cell's timestamp is
-    /// stored nowhere else once the old log files are deleted.
+    /// stored nowhere else once the old log files are deleted. A sixth field, <c>true</c>, says that the log still has deleted data.
     /// </summary>
     public byte[] EncodeMeta()
     {
         var buffer = new ArrayBufferWriter<byte>(32);
         var writer = new MessagePackWriter(buffer);
-        writer.WriteArrayHeader(MetaFields);
+        var hasRemovals = Resources.Removals.OutlastsCheckpoint;
+        writer.WriteArrayHeader(hasRemovals ? MetaFields + 1 : MetaFields);
         writer.Write(Writer);
         writer.Write(clock.Last.Value);
         _lastLocalWrites.Write(ref writer, Writer);
         writer.Write(clock.Bound.Value);
         VoterRoll.Write(ref writer);
+        if (hasRemovals) writer.Write(true);
         writer.Flush();
         return buffer.WrittenSpan.ToArray();
     }
@@ -546,6 +549,8 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
         var lastSeq = Math.Max(knownLastSeq, bucket.Context.Highest(Writer));
         _buckets.Remove(bucketNumber);
         _bucketByNumber[bucketNumber] = null;
+        // A later deletion won't reach this node's copy of the bucket.
+        if (bucket.CellCount > 0) Resources.Removals.OnRemoved();
         bucket.OnDropped();
         // Quarantined cells aren't handed off to another node, so they must survive the drop.
         if (bucket.Tombstones.QuarantinedCells.Count > 0)
@@ -613,7 +618,11 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
     {
         if (_purgesOldSchedules && cell.Key.Kind == CellKind.Chunk
             && ScheduleVersions.IsObsolete(cell, ScheduleVersions.CurrentOf(bucket.Find(cell.Key.Workflow)))) return false;
+        var removesData = cell.Key.Kind == CellKind.Tombstone
+            ? bucket.Find(cell.Key.Workflow) is not null
+            : ScheduleVersions.IsVersion(cell) && ScheduleVersions.Exists(bucket.Find(cell.Key.Workflow));
         if (!bucket.Merge(cell, isLocal)) return false;
+        if (removesData) Resources.Removals.OnRemoved();
         if (_purgesOldSchedules && ScheduleVersions.IsVersion(cell)) PurgeOldScheduleVersions(bucket.Find(cell.Key.Workflow)!);
         Budget.Spend(cell.Payload.Length + TurnBudget.ItemCost);
         if (bucket.Number != Swim.Core.Primitives.Buckets.System) _changedWorkflows.Add(cell.Key.Workflow);

@@ -28,6 +28,8 @@ internal sealed class StoreResources(
 
     public HistoryCatalog History => field ??= new(Memory);
 
+    public RemovalTracker Removals { get; } = new();
+
     public PinnedPayloads PinnedPayloads => field ??= new(this);
 
     public IndexPageStore IndexPages => field ??= new(Memory, indexLimits ?? new IndexLimits(Shares.ArchiveIndexMax));

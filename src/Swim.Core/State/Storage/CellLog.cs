@@ -22,6 +22,9 @@ internal sealed class CellLog : IDisposable
     // The most that one call of `Prepare` fills with zeros, even if a restart has found the current segment nearly full.
     private const int PrepareBytesMax = 4 * NextSegment.PieceBytes;
 
+    // The size of a segment that starts ahead of time. It is small, because nothing has been preallocated and records wait meanwhile.
+    private const int EarlySegmentBytes = 4 * NextSegment.PieceBytes;
+
     private readonly IDisk _disk;
     private readonly CellLogOptions _options;
     private Segment _segment;
@@ -130,7 +133,8 @@ internal sealed class CellLog : IDisposable
         Invariant.Holds(record.Length <= RecordBytesMax, "a record is no longer than the cap");
         var size = RecordHeader.TotalSizeOf(record.Length, buckets);
         if (_pendingLength + (long)size > _options.PendingBytesMax) Flush();
-        if (!_segment.HasSpaceFor(_pendingLength + (long)size) || _version < _requiredVersion) RollOver(size);
+        if (!_segment.HasSpaceFor(_pendingLength + (long)size) || _version < _requiredVersion)
+            RollOver(Math.Max(NextSegmentBytes, SegmentHeader.Size + size));
         RecordHeader.Write(Reserve(size), _segment.Seed, Position + 1, (uint)(Position - DurablePosition), record, buckets);
         _appendedBytes += size;
         return ++Position;
@@ -211,6 +215,8 @@ internal sealed class CellLog : IDisposable
         var step = CheckpointStep.Written;
         try
         {
+            if (piece.ClosesSegment && _segment.FirstPosition <= Position)
+                RollOver(Math.Min(EarlySegmentBytes, _options.SegmentBytesAfter(0)));
             RunGuarded(() =>
             {
                 if (!_checkpoints.Write(piece, DurablePosition)) return;
@@ -265,13 +271,12 @@ internal sealed class CellLog : IDisposable
     }
 
     // The old segment is complete and durable before the new one appears, so only the last segment can have a torn tail.
-    private void RollOver(int size)
+    private void RollOver(long bytes)
     {
         Flush();
         if (Assertions.Enabled) Assertions.Check(DurablePosition == Position, "a segment is durable before the next one is created");
         var header = new SegmentHeader(_options.Owner, Position + 1, Math.Max(_version, _requiredVersion));
-        var bytes = Math.Max(NextSegmentBytes, SegmentHeader.Size + size);
-        if (bytes > NextSegmentBytes) DiscardNextSegment();
+        if (bytes != NextSegmentBytes) DiscardNextSegment();
         // An empty segment has the same name as the next one, which replaces it. A file must be closed before it can be replaced.
         var isReplaced = _segment.FirstPosition > Position;
         if (isReplaced) _segment.Dispose();

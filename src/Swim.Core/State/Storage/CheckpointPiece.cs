@@ -16,6 +16,9 @@ internal sealed record CheckpointPiece(long Base, long Through, int Shard, IRead
     /// <summary>True for the first piece of a round. Anything that an earlier round left unfinished is discarded.</summary>
     public bool BeginsRound { get; init; }
 
+    /// <summary>True if the log continues in a new segment first, so that a later checkpoint can delete the current one.</summary>
+    public bool ClosesSegment { get; init; }
+
     /// <summary>True if the shard has no further blocks, so its file is complete.</summary>
     public bool EndsShard { get; init; }
 

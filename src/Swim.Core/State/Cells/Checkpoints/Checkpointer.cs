@@ -26,6 +26,7 @@ internal sealed class Checkpointer(CellStore store)
     // The log position at which the round began.
     private long _basePosition;
     private bool _isFirstPiece;
+    private bool _closesSegment;
 
     // The history files that had no live entries when the round began. They can be deleted once the round completes.
     private List<HistoryFile> _deadFiles = [];
@@ -46,6 +47,7 @@ internal sealed class Checkpointer(CellStore store)
         Invariant.Holds(!IsInProgress, "one checkpoint is made at a time");
         (IsInProgress, _isFirstPiece, _basePosition, _nextBucket) = (true, true, position, 0);
         _roundBuckets = store.TakeDirtyBuckets();
+        _closesSegment = store.Resources.Removals.BeginCheckpoint();
         _deadFiles = [.. store.History.All.Where(static file => file.IsDead)];
         _freedBytesAtStart = store.History.FreedBytes;
         _remainingShards.UnionWith(_roundBuckets.Select(Shards.Of));
@@ -64,6 +66,7 @@ internal sealed class Checkpointer(CellStore store)
         var piece = new CheckpointPiece(_basePosition, position, shard, blocks)
         {
             BeginsRound = _isFirstPiece,
+            ClosesSegment = _isFirstPiece && _closesSegment,
             EndsShard = endsShard,
             EndsRound = _remainingShards.Count == 0,
             Meta = _remainingShards.Count == 0 ? store.EncodeMeta() : default,
@@ -79,6 +82,7 @@ internal sealed class Checkpointer(CellStore store)
     {
         if (!isCompleted) store.MarkDirty(_roundBuckets);
         else store.History.UnreferencedFiles.AddRange(_deadFiles);
+        if (isCompleted) store.Resources.Removals.OnCheckpointCompleted();
         // This also applies to a round that ran out of disk space. Otherwise, the next checkpoint would be requested at once.
         store.History.FreedBytes -= _freedBytesAtStart;
         store.Resources.PinnedPayloads.Unpin(_pinned);
