@@ -85,6 +85,7 @@ public static class CommandLine
         root.Add(OperateCommands.Resume(runner));
         root.Add(OperateCommands.Delete(runner));
         root.Add(BulkCommand.Create(runner));
+        root.Add(EraseCommand.Create(runner));
         root.Add(HistoryCommand.Create(runner));
         root.Add(JournalCommand.Create(runner));
         root.Add(new Schedules.ScheduleCommand(runner).Create());

@@ -119,6 +119,9 @@ internal sealed class ReplicaCore : ReplicaView
         return Components.Planner.Waiting.Breakers.Close(@namespace, category);
     }
 
+    /// <inheritdoc cref="FileEraser.Request"/>
+    internal ErasureProgress RequestErasure(string requestId) => Components.History.Eraser.Request(requestId);
+
     /// <inheritdoc cref="Scheduling.LimitHandover.Stop"/>
     internal bool HandOverLimits() => Components.Planner.Waiting.LimitHandover.Stop();
 

@@ -172,6 +172,7 @@ internal static class ApiMethods
         new(Cluster, nameof(ClusterService.CloseBreaker), ActionGrants.Pools,
             Post("/v1/cluster/close-breaker", "Closes the circuit breakers of a category on every member.", [400, 429]))
         { Audience = Audience.UsersAndNodes },
+        new(Cluster, nameof(ClusterService.EraseDeleted), Role.Operate) { Audience = Audience.UsersAndNodes },
         new(Cluster, nameof(ClusterService.GetRing), Role.Read,
             Get("/v1/cluster/ring", "Returns the ring as the answering node sees it, and the owners of a workflow.", [400, 503])),
         new(Cluster, nameof(ClusterService.RemoveMember), Role.Operate,

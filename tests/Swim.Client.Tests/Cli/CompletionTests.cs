@@ -38,7 +38,7 @@ public sealed class CompletionTests
     [InlineData("swim no-such ", "")]
     [InlineData(
         "swim", "approve backup breaker bulk ca cancel cluster completion compose context dead-letters delete discard drain elect enqueue "
-        + "explain get "
+        + "erase explain get "
         + "graph health history journal keys leave level list log login logs mcp members merges monitor namespace new node pause plan "
         + "pool reach "
         + "remove reschedule restore resume retry ring rollback rtt run "

@@ -36,7 +36,7 @@ public sealed partial class AccessMatrixTests
             "pause-schedule resume-schedule trigger"),
         ("delete", "DeleteWorkflow", "delete"),
         ("pools", "PausePool ResumePool CloseBreaker", "pause-pool resume-pool change-rate close-breaker"),
-        ("cluster", "Drain Leave Elect RemoveMember ResumeCluster RaiseLevel", "remove-member"),
+        ("cluster", "Drain Leave Elect RemoveMember ResumeCluster RaiseLevel EraseDeleted", "remove-member"),
         ("admin", "InstallKey UseKey RemoveKey RevokeToken Backup SetNamespace", ""),
     ];
 

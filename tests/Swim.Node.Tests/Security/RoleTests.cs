@@ -27,7 +27,8 @@ public sealed partial class RoleTests
         ("submit", "SubmitWorkflow SubmitWorkflows CancelWorkflow SignalWorkflow RetryWorkflow PauseWorkflow ResumeWorkflow "
             + "CreateSchedule PauseSchedule ResumeSchedule DeleteSchedule TriggerSchedule BackfillSchedule SetScheduleCron "
             + "RollbackWorkflow WaiveEffects CancelKeepingEffects CancelByKey RescheduleWorkflow DiscardSignal EnqueueJob EnqueueJobs"),
-        ("operate", "Drain Leave Elect RemoveMember DeleteWorkflow ResumeCluster PausePool ResumePool RaiseLevel CloseBreaker"),
+        ("operate", "Drain Leave Elect RemoveMember DeleteWorkflow ResumeCluster PausePool ResumePool RaiseLevel CloseBreaker "
+            + "EraseDeleted"),
         ("admin", "InstallKey UseKey RemoveKey RevokeToken Connect SetNamespace Backup"),
     ];
 

@@ -37,6 +37,9 @@ internal sealed class Horizon(TurnContext turn)
         if (ring == _ring) _repairedAsOfMsByPeer[peer] = Math.Max(_repairedAsOfMsByPeer.GetValueOrDefault(peer), asOfMs);
     }
 
+    /// <summary>Returns true if this node has merged everything that the peer stored at that time.</summary>
+    public bool HasRepairedAfter(NodeId peer, long unixMs) => _repairedAsOfMsByPeer.GetValueOrDefault(peer) > unixMs;
+
     /// <summary>
     /// The time of the oldest of the members' latest repairs, in milliseconds since 1970, by the slowest clock. Ages are measured against
     /// it, so one fast clock can't make workflows expire early. It is zero while some member hasn't been repaired with.

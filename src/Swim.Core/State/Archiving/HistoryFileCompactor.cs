@@ -44,6 +44,9 @@ internal sealed class HistoryFileCompactor(TurnContext turn, CellStore store, Ow
         else if (_nextBucket == Buckets.Count) FinishFile();
     }
 
+    /// <summary>Makes a file due now, instead of waiting for more of its entries to expire.</summary>
+    public void Expedite(HistoryFile file) => _dueTicksByFile[file.Number] = turn.Now.Ticks;
+
     private void ChooseFile()
     {
         if (turn.Now.Ticks < _nextCheckTicks) return;

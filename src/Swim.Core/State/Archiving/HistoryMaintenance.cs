@@ -30,9 +30,12 @@ internal sealed class HistoryMaintenance
         _repairer = new HistoryFileRepairer(turn, store, replicator, jobs);
         _unreadableExpirer = new UnreadableEntryExpirer(turn, store, replicator);
         _logEraser = new LogEraser(turn, store, loader.Options);
+        Eraser = new FileEraser(turn, store, replicator, Archiver, _compactor);
     }
 
     public Archiver Archiver { get; }
+
+    public FileEraser Eraser { get; }
 
     public HistoryLook Statistics => new(
         _store.History.All.Count, _store.History.Bytes, _store.Buckets.Sum(static bucket => (long)(bucket.Archive?.Totals.Workflows ?? 0)))
@@ -48,6 +51,7 @@ internal sealed class HistoryMaintenance
         Archiver.OnTick();
         if (_store.History.All.Count > 0) MaintainFiles();
         _remover.OnTick();
+        Eraser.OnTick();
         _logEraser.OnTick();
     }
 

@@ -12,6 +12,9 @@ internal static class DamagedFileCopy
     /// <summary>Returns the name of a file's copy.</summary>
     public static string NameOf(string name) => Prefix + name;
 
+    /// <summary>Returns true for the name of a preserved file.</summary>
+    public static bool IsCopy(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
+
     /// <summary>Copies a file, unless a copy already exists. If the disk has no space for it, does nothing and returns false.</summary>
     public static bool Copy(IDisk disk, string name)
     {
