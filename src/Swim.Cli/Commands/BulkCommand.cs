@@ -11,7 +11,7 @@ namespace Swim.Cli.Commands;
 /// Implements <c>swim bulk</c>, which applies one action to all workflows that match a filter. By default it only prints a preview and a
 /// confirmation code. When it is run again with that code, it acts only on workflows that were in the preview.
 /// </summary>
-internal sealed class BulkCommand(WorkflowFilter filter)
+internal sealed class BulkCommand(WorkflowFilter filter, HeaderFilter headers)
 {
     private const int CountMax = 100_000;
     private const int MaxConcurrency = 32;
@@ -34,7 +34,7 @@ internal sealed class BulkCommand(WorkflowFilter filter)
     public static Command Create(CommandRunner runner)
     {
         var command = new Command("bulk", "Previews a bulk action. With --confirm, applies it only to the listed workflows.");
-        var self = new BulkCommand(new WorkflowFilter(command));
+        var self = new BulkCommand(new WorkflowFilter(command), new HeaderFilter(command));
         command.Add(self._action.AcceptOnlyFromAmong("retry", "run-now", "cancel", "pause", "resume", "delete"));
         foreach (var option in new Option[] { self._confirm, self._yes, self._reason }) command.Add(option);
         command.SetAction(
@@ -54,7 +54,7 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         }
 
         var request = filter.BuildRequest(parsed, TimeProvider.System);
-        var workflows = await FindAsync(run, request, action, cancel).ConfigureAwait(false);
+        var workflows = await FindAsync(run, parsed, request, action, cancel).ConfigureAwait(false);
         var (previews, confirmationCode) = (new BulkPreviews(action, run.Terminal.Environment), parsed.GetValue(_confirm));
         var code = confirmationCode ?? previews.CodeOf(workflows);
         if (confirmationCode is not null)
@@ -84,12 +84,12 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         return outcome.Errors.Count == 0 ? ExitCode.Ok : ExitCode.Failed;
     }
 
-    private static async Task<List<WorkflowSummary>> FindAsync(
-        CommandRun run, ListWorkflowsRequest request, string action, CancellationToken cancel)
+    private async Task<List<WorkflowSummary>> FindAsync(
+        CommandRun run, ParseResult parsed, ListWorkflowsRequest request, string action, CancellationToken cancel)
     {
         if (request.States.Count == 0) request.States.Add(DefaultStatesFor(action));
         if (action == "run-now" && request.Activities.Count == 0) request.Activities.Add(Delayed);
-        var response = await WorkflowPages.ReadWithProgressAsync(run, request, CountMax, cancel).ConfigureAwait(false);
+        var response = await headers.ReadAsync(run, parsed, request, CountMax, cancel).ConfigureAwait(false);
         if (response.NextPageToken.Length > 0)
             throw new BadInputException($"More than {CountMax} workflows match: narrow the filter with --since and --until.");
         if (response.Incomplete)

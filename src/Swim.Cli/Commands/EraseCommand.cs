@@ -11,7 +11,7 @@ namespace Swim.Cli.Commands;
 /// Implements <c>swim erase</c>, which deletes the workflows that match a filter, and waits until every member has rewritten its files. It
 /// succeeds only if a complete list then has no match.
 /// </summary>
-internal sealed class EraseCommand(WorkflowFilter filter)
+internal sealed class EraseCommand(WorkflowFilter filter, HeaderFilter headers)
 {
     private const int CountMax = 100_000;
     private const int MaxConcurrency = 32;
@@ -26,7 +26,7 @@ internal sealed class EraseCommand(WorkflowFilter filter)
     public static Command Create(CommandRunner runner)
     {
         var command = new Command("erase", "Deletes the matching workflows, and waits until their data has left every node's files.");
-        var self = new EraseCommand(new WorkflowFilter(command));
+        var self = new EraseCommand(new WorkflowFilter(command), new HeaderFilter(command));
         command.Add(self._yes);
         command.SetAction(
             (parsed, cancel) => runner.RunAsync(parsed, isLongRunning: true, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
@@ -87,8 +87,8 @@ internal sealed class EraseCommand(WorkflowFilter filter)
     {
         filter.RejectEmptyOptions(parsed);
         var request = filter.BuildRequest(parsed, TimeProvider.System);
-        if (request is { Labels.Count: 0, Key: "", IdPrefix: "", Search: "" })
-            throw new BadInputException("Nothing was done. Select the workflows with --label, --key, --id or --search.");
+        if (request is { Labels.Count: 0, Key: "", IdPrefix: "", Search: "" } && !headers.IsSet(parsed))
+            throw new BadInputException("Nothing was done. Select the workflows with --label, --header, --key, --id or --search.");
         var (matches, outcome) = (await FindAsync().ConfigureAwait(false), new Outcome());
         if (!parsed.GetValue(_yes))
         {
@@ -118,7 +118,7 @@ internal sealed class EraseCommand(WorkflowFilter filter)
 
         async Task<ListWorkflowsResponse> FindAsync()
         {
-            var list = await WorkflowPages.ReadWithProgressAsync(run, request, CountMax, cancel).ConfigureAwait(false);
+            var list = await headers.ReadAsync(run, parsed, request, CountMax, cancel).ConfigureAwait(false);
             if (list.NextPageToken.Length > 0)
                 throw new BadInputException($"More than {CountMax} workflows match: narrow the filter with --since and --until.");
             if (list.Incomplete)

@@ -5,7 +5,7 @@ using Swim.V1;
 namespace Swim.Cli.Commands;
 
 /// <summary>Implements <c>swim list</c>, which lists the workflows of a namespace.</summary>
-internal sealed class ListCommand(WorkflowFilter filter)
+internal sealed class ListCommand(WorkflowFilter filter, HeaderFilter headers)
 {
     private const int LimitDefault = 20;
     private const int LimitMax = 100_000;
@@ -30,10 +30,12 @@ internal sealed class ListCommand(WorkflowFilter filter)
     {
         var command = new Command("list", "Lists the workflows of a namespace, newest first, from all reachable nodes.");
         var filter = new WorkflowFilter(command);
-        var self = new ListCommand(filter);
+        var headers = new HeaderFilter(command);
+        var self = new ListCommand(filter, headers);
         foreach (var option in new Option[] { self._children, self._wide.Option, self._limit, self._page }) command.Add(option);
         command.SetAction((parsed, cancel) => runner.RunAsync(
-            parsed, isLongRunning: filter.IsSearch(parsed), (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
+            parsed, isLongRunning: filter.IsSearch(parsed) || headers.IsSet(parsed),
+            (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
         return command;
     }
 
@@ -45,7 +47,7 @@ internal sealed class ListCommand(WorkflowFilter filter)
         (request.PageToken, request.Children) = (parsed.GetValue(_page), parsed.GetValue(_children));
         var isOnScreen = run.Terminal.OutScreen is not null;
         request.Details = _wide.IsOn(run, parsed);
-        var list = await WorkflowPages.ReadWithProgressAsync(run, request, limit, cancel).ConfigureAwait(false);
+        var list = await headers.ReadAsync(run, parsed, request, limit, cancel).ConfigureAwait(false);
         if (request.Details) run.Print(list, (writer, result) => ListText.WriteWide(writer, result.Workflows, showFullIds: !isOnScreen));
         else run.Print(list, (writer, result) => ListText.Write(writer, result.Workflows, showFullIds: !isOnScreen));
         if (run.IsJson) return ExitCode.Ok;

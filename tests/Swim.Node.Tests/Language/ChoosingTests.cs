@@ -32,6 +32,8 @@ public sealed class ChoosingTests(TwoNodes nodes)
     [InlineData("list --finished-since lately", "--finished-since 'lately' is not a time")]
     [InlineData("bulk delete --yes --finished-until ", "--finished-until is empty")]
     [InlineData("bulk delete --confirm yes", "not a confirmation code")]
+    [InlineData("erase --yes --header customer=", "needs NAME=VALUE")]
+    [InlineData("bulk delete --yes --header ", "needs NAME=VALUE")]
     [InlineData("list --state paused", "use --paused")]
     [InlineData("list --label v:1.10", "needs NAME=VALUE")]
     [InlineData("submit FILE --label a=1,b=2", "repeat --label")]
@@ -40,6 +42,28 @@ public sealed class ChoosingTests(TwoNodes nodes)
         var (code, _, error) = await nodes.SwimAsync(line.Replace("FILE", nodes.Save("nested.yaml", Nested)).Split(' '));
         Assert.Contains(says, error);
         Assert.Equal(2, code);
+    }
+
+    [Theory]
+    [InlineData("42")]
+    [InlineData("a \"quoted\" value, with = and é")]
+    [InlineData("long", 100)]
+    public async Task A_header_is_matched_exactly(string part, int repeats = 1)
+    {
+        var file = nodes.Save("header.yaml", "tasks: [{ id: v, tool: 'builtin:echo', arguments: { value: 1 } }]");
+        var header = $"customer={string.Concat(Enumerable.Repeat(part, repeats))}";
+        var filler = Enumerable.Range(0, 10).SelectMany(static number => new[] { "--header", $"a{number}={new string('x', 250)}" });
+        var id = (await nodes.PrintAsync(["submit", file, "--header", header, .. filler])).Trim();
+        await nodes.PrintAsync("get", id, "--wait");
+        foreach (var other in new[] { $"{header}1", $"old-{header}", header.Replace("customer", "Customer") })
+            await nodes.PrintAsync("submit", file, "--wait", "--header", other);
+
+        var preview = await nodes.PrintAsync("bulk", "delete", "--header", header);
+
+        Assert.Contains("To delete these 1,", preview);
+        Assert.Contains(id, preview);
+        Assert.Contains("To erase these 1,", await nodes.PrintAsync("erase", "--header", header));
+        Assert.Equal(2, (await nodes.PrintAsync("list", "--header", header)).Trim().Split('\n').Length);
     }
 
     [Fact]

@@ -13,7 +13,7 @@ internal static class SearchableValues
     /// <summary>A longer value is truncated, so that a document or a message body leaves room for the values after it.</summary>
     public const int ValueLengthMax = 256;
 
-    /// <summary>No value is added once the values of the input, or those of the headers, have this many characters.</summary>
+    /// <summary>No value of the input is added beyond this many characters. All headers are added, because they are small.</summary>
     public const int LengthMax = 2_048;
 
     private const char Separator = '\0';
@@ -36,11 +36,11 @@ internal static class SearchableValues
     private static void Add(ref StringBuilder? text, ReadOnlySpan<byte> json, string summary, bool withNames)
     {
         if (json.IsEmpty) return;
-        var (buffer, lengthMax, name) = (ArrayPool<char>.Shared.Rent(json.Length), (text?.Length ?? 0) + LengthMax, "");
+        var (buffer, name) = (ArrayPool<char>.Shared.Rent(json.Length), "");
         var reader = new Utf8JsonReader(json, isFinalBlock: false, new JsonReaderState(new JsonReaderOptions { MaxDepth = json.Length }));
         try
         {
-            while ((text?.Length ?? 0) < lengthMax && reader.Read())
+            while ((withNames || (text?.Length ?? 0) < LengthMax) && reader.Read())
             {
                 if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 })
                 {
