@@ -120,6 +120,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         // If work that descends from a report were reported too, one failure could cause an endless series of reports.
         if (Attempt is { IsPartOfReport: true }) MarkAsDescendant(request, submission.Name ?? "");
         else request.FailureHandler = FailureHandlerFor(submission.Name, request.Headers, handlers);
+        LabelsHeader.Inherit(request.Headers, Attempt);
         request.EnqueuedBy = _attempt.Value?.OriginFor(request.IdempotencyKey) ?? "";
         if (request is { After.Length: > 0, IdempotencyKey.Length: > 0 }) _continuationKeys.OnEnqueued(request.IdempotencyKey);
         return submission;
@@ -136,6 +137,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         }
 
         if (Attempt is { IsPartOfReport: true }) MarkAsDescendant(request, "a document");
+        LabelsHeader.Inherit(request.Headers, Attempt);
         if (request.EnqueuedBy.Length == 0) request.EnqueuedBy = _attempt.Value?.OriginFor(request.IdempotencyKey) ?? "";
     }
 

@@ -147,6 +147,9 @@ public sealed class TaskContext
     /// <summary>Gets a value indicating whether this is a failure report, or was enqueued by one directly or indirectly.</summary>
     internal bool IsPartOfReport { get; init; }
 
+    /// <summary>Gets the labels that the work which this attempt enqueues inherits, in the node's format, or null.</summary>
+    internal string? InheritedLabels { get; init; }
+
     internal string TraceParent { get; init; } = "";
 
     /// <summary>Gets the latest checkpoint of this attempt or an earlier attempt, even one that ran on another instance.</summary>

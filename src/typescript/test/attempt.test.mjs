@@ -19,3 +19,15 @@ test('a job that a handler enqueues under a reusable key names its caller', asyn
   assert.deepEqual(JSON.parse(outcome.value), ['id-1', '']);
   assert.equal(callerIn(''), '');
 });
+
+test('a job that a handler enqueues inherits the labels, unless its headers are full', async () => {
+  const inherited = (headers) => jobRequest('a:next', {}, { headers }, '').headers['swim-labels'] ?? null;
+  const first = handler('a:first', (_, context) => [context.headers, inherited({}), inherited({ a: 'x'.repeat(4090) })]);
+  const headers = { 'swim-labels': 'customer=42' };
+  const assignment = { tool: 'a:first', workflowId: 'id-1', namespace: 'default', argumentsJson: '{}', checkpointJson: '', headers };
+
+  const outcome = await new Attempt(assignment, { logger: console, isStopping: () => false, send() {}, poll() {} }).run(first);
+
+  assert.deepEqual(JSON.parse(outcome.value), [{}, 'customer=42', null]);
+  assert.equal(inherited({}), null);
+});

@@ -18,6 +18,9 @@ internal sealed class RunWriter(TurnContext turn, CellStore store) : CellWriter(
     /// <summary>True once every member can handle dropped attempts and rounds.</summary>
     public bool MayDropAttempts => Store.System.Level.IsActive(ClusterVersion.V7);
 
+    /// <summary>True once every member knows <see cref="InheritedLabels"/>.</summary>
+    public bool PassesLabels => Store.System.Level.IsActive(ClusterVersion.V7);
+
     /// <summary>Writes a task's status, and notifies the host.</summary>
     public Dot WriteStatus(WorkflowId workflow, int task, HlcTimestamp timestamp, TaskStatus status)
     {
@@ -41,7 +44,10 @@ internal sealed class RunWriter(TurnContext turn, CellStore store) : CellWriter(
         var value = new DefinitionValue(submit.Namespace, submit.Key, submit.Ack, definition, input)
         {
             Voters = VotersOf(submit),
-            Options = submit.Options,
+            // A continuation inherits from its parent. A successor already has the labels in its definition.
+            Options = submit.Options is { After: { } parent, FirstRun: null } && PassesLabels
+                ? InheritedLabels.AddTo(submit.Options, Store.Find(parent))
+                : submit.Options,
         };
         Write(new CellKey(submit.Id, CellKind.Definition, default), CellPayloads.Encode(value));
     }

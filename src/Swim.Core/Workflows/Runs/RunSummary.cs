@@ -64,8 +64,9 @@ internal sealed record RunSummary(
     {
         var isPaused = cells is { Lineage: null, IsPaused: true } && !run.Outcome.IsTerminal();
         var rollback = RollbackViews.CountsOf(cells, run);
-        return isPaused || run.Definition.Labels.Count > 0 || cells.Lineage is not null || rollback is not null
-            ? new RunFacts(run.Definition.Labels, isPaused, cells.Lineage?.Parent) { Rollback = rollback }
+        var labels = InheritedLabels.Merge(run.Definition.Labels, cells);
+        return isPaused || labels.Count > 0 || cells.Lineage is not null || rollback is not null
+            ? new RunFacts(labels, isPaused, cells.Lineage?.Parent) { Rollback = rollback }
             : null;
     }
 

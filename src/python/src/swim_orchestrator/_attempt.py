@@ -26,8 +26,8 @@ SHUTDOWN = "SHUTDOWN"
 _OUTPUT_BYTES_MAX = 2 << 20
 _TRACEBACK_LENGTH_MAX = 8_000
 
-# These headers control failure reports. A handler must not copy them to other jobs.
-_INTERNAL_HEADERS = ("swim-from-report", "swim-report-limit")
+# These headers control failure reports and inherited labels. A handler must not copy them to other jobs.
+_INTERNAL_HEADERS = ("swim-from-report", "swim-report-limit", "swim-labels")
 
 # The task IDs of jobs and of the steps of workflow methods. During a deployment, another worker may be able to read their arguments.
 _TASKS_THAT_RETRY_MISMATCHES = ("swim-job", "swim-step")
@@ -59,6 +59,7 @@ class Attempt:
             headers=MappingProxyType({name: value for name, value in assignment.headers.items() if name not in _INTERNAL_HEADERS}),
             traceparent=assignment.traceparent,
             tracestate=assignment.tracestate,
+            _labels=assignment.headers.get("swim-labels", ""),
             _outbox=outbox,
         )
 

@@ -54,6 +54,7 @@ class Context:
     tracestate: str = ""
     last_checkpoint: Any = field(default=None, repr=False)
     cancel_reason: str | None = None
+    _labels: str = field(default="", repr=False)
     _outbox: Outbox = field(default_factory=Outbox, repr=False)
     _woken: threading.Event = field(default_factory=threading.Event, init=False, repr=False)
 

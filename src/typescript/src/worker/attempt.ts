@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import { PermanentError } from '../errors.js';
 import type { Assignment } from '../generated/swim/v1/workers_pb.js';
 import type { Logger } from '../logger.js';
-import { currentJob } from '../util/current-job.js';
+import { currentJob, LABELS_HEADER } from '../util/current-job.js';
 import { toMilliseconds } from '../util/duration.js';
 import { parseArguments, parseJson, toJson } from '../util/json.js';
 import { show, truncate } from '../util/text.js';
@@ -14,8 +14,8 @@ import { Throttle } from './throttle.js';
 
 const CHECKPOINT_BYTES_MAX = 32 << 10;
 
-// These headers control failure reports. A handler must not copy them to other jobs.
-const INTERNAL_HEADERS = ['swim-from-report', 'swim-report-limit'];
+// These headers control failure reports and inherited labels. A handler must not copy them to other jobs.
+const INTERNAL_HEADERS = ['swim-from-report', 'swim-report-limit', LABELS_HEADER];
 
 /** What an attempt needs from its worker. */
 export interface AttemptHost {
@@ -53,7 +53,8 @@ export class Attempt {
       if (!handler) throw Object.assign(new Error(`This worker has no handler '${tool}'.`), { code: 'UNKNOWN_TOOL' });
       if (decide) throw new PermanentError(`${tool} was called as a workflow method, but only .NET workers can run workflow methods.`);
       const run = () => handler.run(parseArguments(argumentsJson) as never, this.#createContext());
-      return outcomeOfResult(await currentJob.run({ workflowId, namespace }, run), tool);
+      const labels = this.#assignment.headers[LABELS_HEADER];
+      return outcomeOfResult(await currentJob.run({ workflowId, namespace, labels }, run), tool);
     } catch (thrown) {
       this.#host.poll();
       const outcome = outcomeOfError(thrown, { isStopped: this.#isStopped(), isShuttingDown: this.#host.isStopping() });

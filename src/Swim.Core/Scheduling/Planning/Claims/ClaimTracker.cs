@@ -268,7 +268,8 @@ internal sealed class ClaimTracker(
         // An executor that adopted the attempt from a worker may have forgotten it. A dispatch for no epoch only asks about the attempt.
         var hasRunOnce = !claim.MayRunAgain && cells.MethodRoot is null && StatusOf(cells, attempt) is { State: TaskState.Running };
         return CallArguments.OfClaim(cells, attempt, claim.Executor) is { Failure: null } arguments
-            ? DispatchBuilder.Build(turn, cells, attempt, new SlotSource(claim.Executor, hasRunOnce ? 0 : claim.ExecutorEpoch), arguments)
+            ? DispatchBuilder.Build(
+                turn, writes, cells, attempt, new SlotSource(claim.Executor, hasRunOnce ? 0 : claim.ExecutorEpoch), arguments)
             : null;
     }
 }

@@ -46,7 +46,7 @@ internal sealed class ClaimWriter(TurnContext turn, CellStore store, RunWriter w
         var claim = claims.Track(attempt, status);
         claim.OutcomeObservers = OutcomeObserversOf(next, slot.Source);
         if (Assertions.Enabled) Assertions.Check(cells.StatusOf(task.Index)?.CompareTo(status) == 0, "no status outranks a new claim");
-        var dispatch = DispatchBuilder.Build(turn, cells, attempt, slot.Source, arguments) with { CreditsUsed = right.CreditsUsed };
+        var dispatch = DispatchBuilder.Build(turn, writes, cells, attempt, slot.Source, arguments) with { CreditsUsed = right.CreditsUsed };
         return new WrittenClaim(claim, dispatch, slot.Source, dot.Seq);
     }
 

@@ -14,13 +14,17 @@ namespace Swim.Core.Scheduling;
 internal static class DispatchBuilder
 {
     /// <summary>Builds the dispatch of a claimed attempt. The caller sets its credit count.</summary>
-    public static Dispatch Build(TurnContext turn, WorkflowCells cells, AttemptId attempt, SlotSource slot, CallArguments arguments)
+    public static Dispatch Build(
+        TurnContext turn, RunWriter writes, WorkflowCells cells, AttemptId attempt, SlotSource slot, CallArguments arguments)
     {
         if (Assertions.Enabled) Assertions.Check(arguments.Failure is null, "an attempt is dispatched only with resolved arguments");
         var task = cells.Definition!.Tasks[attempt.Task];
         var key = EffectWriter.KeyOf(cells, attempt);
         var isPreemptible = LossPolicy.MayBePreempted(cells, task, attempt.Generation);
         var json = ToolTrace.Concerns(task.Tool) ? ToolTrace.Inject(task.Tool, arguments.Json.ToArray(), TraceOf(cells)) : arguments.Json;
+
+        // A workflow method can read its headers, so they must stay the same for its replay. The planner labels its messages instead.
+        var passesLabels = cells.Method is null && writes.PassesLabels;
         return new Dispatch(attempt, turn.Placement.Epoch, slot.Epoch, 0, task.Tool, json, task.Timeout)
         {
             TaskName = task.Id,
@@ -31,18 +35,21 @@ internal static class DispatchBuilder
                 ? null
                 : new(key, arguments.SecretMark, cells.Submission!.Namespace),
             Preemptible = isPreemptible ? task.Scheduling.Priority : null,
-            ForWorker = task.Need.IsForWorker ? WorkerOptionsOf(cells, task, attempt, slot) : null,
+            ForWorker = task.Need.IsForWorker ? WorkerOptionsOf(cells, task, attempt, slot, passesLabels) : null,
         };
     }
 
-    private static WorkerTerms WorkerOptionsOf(WorkflowCells cells, TaskDefinition task, AttemptId attempt, SlotSource slot)
+    private static WorkerTerms WorkerOptionsOf(
+        WorkflowCells cells, TaskDefinition task, AttemptId attempt, SlotSource slot, bool passesLabels)
     {
         var checkpoint = CheckpointOf(cells, task, attempt);
         var trace = TraceOf(cells);
+
+        // A step's worker must know that the run has sensitive values, even if only the method's journal says so.
+        var headers = cells.Lineage is null ? cells.Headers : StepHeaders.WithSensitive(cells.Headers, RunMasks.PathsOf(cells));
         return new WorkerTerms(slot.Group, task.Need.Capabilities, cells.Submission!.Namespace, trace, checkpoint?.Json ?? default)
         {
-            // A step's worker must know that the run has sensitive values, even if only the method's journal says so.
-            Headers = cells.Lineage is null ? cells.Headers : StepHeaders.WithSensitive(cells.Headers, RunMasks.PathsOf(cells)),
+            Headers = passesLabels ? InheritedLabels.AddTo(headers, cells) : headers,
             CountedAttempt = cells.CountFailures(task.Index, attempt.Generation) + 1,
             MaxAttempts = task.Retry.MaxAttempts,
             HasJobDefaults = task.Scheduling.UsesHandlerSettings,

@@ -28,7 +28,11 @@ internal sealed class FailureReporter(CellStore store, RunWriter writes, ReplanQ
         if (!FailureReports.IsPending(cells, run)) return;
         if (!holds.TryPermit(cells, HeldDecisions.WholeWorkflow, DecisionKind.FailureHandler, (ulong)cells.Generation)) return;
         if (cells.Submission!.Options is { } options && WorkerTool.Is(options.FailureHandler))
-            StoreReport(SubmissionOf(cells, run, options));
+        {
+            var report = SubmissionOf(cells, run, options);
+            StoreReport(writes.PassesLabels ? report with { Options = InheritedLabels.AddTo(report.Options, cells) } : report);
+        }
+
         writes.Write(new CellKey(cells.Id, CellKind.FailureReported, FailureReports.KeyOf(cells)), CellPayloads.Empty);
     }
 

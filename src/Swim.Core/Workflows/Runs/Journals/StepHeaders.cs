@@ -30,10 +30,13 @@ internal static class StepHeaders
     public static ReadOnlyMemory<byte> WithSensitive(ReadOnlyMemory<byte> headers, string paths)
     {
         if (paths.Length == 0) return headers;
-        var others = headers.IsEmpty ? [] : PairsOf(headers).Where(static header => header.Key != SensitivePaths.Header).ToArray();
-        return Encode([.. others, new(SensitivePaths.Header, SensitivePaths.Union(RunMasks.PathsIn(headers), paths))])
-            ?? Encode([.. others, new(SensitivePaths.Header, SensitivePaths.All)]) ?? headers;
+        return With(headers, SensitivePaths.Header, SensitivePaths.Union(RunMasks.PathsIn(headers), paths))
+            ?? With(headers, SensitivePaths.Header, SensitivePaths.All) ?? headers;
     }
+
+    /// <summary>Sets one header. Returns null if the headers then exceed the limits.</summary>
+    public static byte[]? With(ReadOnlyMemory<byte> headers, string name, string value) =>
+        Encode([.. headers.IsEmpty ? [] : PairsOf(headers).Where(header => header.Key != name), new(name, value)]);
 
     /// <summary>Returns the headers that a step passes on to the recipient of its message.</summary>
     public static ReadOnlyMemory<byte> OfMessage(WorkflowCells run, Step step, ReadOnlyMemory<byte> own) =>
@@ -56,7 +59,7 @@ internal static class StepHeaders
         return buffer.Finish();
     }
 
-    private static IEnumerable<KeyValuePair<string, string>> PairsOf(ReadOnlyMemory<byte> json) =>
+    public static IEnumerable<KeyValuePair<string, string>> PairsOf(ReadOnlyMemory<byte> json) =>
         JsonDocumentReader.Read(json.Span).Root?.Members.Select(static header => KeyValuePair.Create(header.Name, header.Value.Value))
             ?? [];
 }

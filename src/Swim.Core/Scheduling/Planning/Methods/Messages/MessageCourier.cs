@@ -131,9 +131,12 @@ internal sealed class MessageCourier(
 
         var message = decision.Decision.Commands[step.CommandIndex].Outgoing!;
         var name = message.StartsWorkflow ? store.ParseDefinition(message.Definition.ToArray())?.Name ?? "" : "";
-        var delivery = new Delivery(
-            run.Submission!.Namespace, message, MessageCommands.SignalOf(run, step, decision),
-            MessageCommands.SubmissionOf(run, step, decision, name), name);
+        var submit = MessageCommands.SubmissionOf(run, step, decision, name);
+
+        // The recipient of a signal, such as an entity, may serve many senders, so it doesn't take the labels of the first.
+        if (submit is not null && !message.HasSignal && writes.PassesLabels)
+            submit = submit with { Options = InheritedLabels.AddTo(submit.Options, run) };
+        var delivery = new Delivery(run.Submission!.Namespace, message, MessageCommands.SignalOf(run, step, decision), submit, name);
         var pending = queue.Start(step.Number, delivery);
         if (message.HasSignal && DeliveryRecord.FindCell(run, step.Key) is { } cell && DeliveryRecord.Of(cell).Run is var addressed
             && addressed != default)
