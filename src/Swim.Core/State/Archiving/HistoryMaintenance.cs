@@ -16,6 +16,7 @@ internal sealed class HistoryMaintenance
     private readonly HistoryFileRemover _remover;
     private readonly HistoryFileRepairer _repairer;
     private readonly UnreadableEntryExpirer _unreadableExpirer;
+    private readonly LogEraser _logEraser;
 
     public HistoryMaintenance(TurnContext turn, CellStore store, Replicator replicator, OwnerMemoryMonitor memory, ArchivingPolicy policy)
     {
@@ -28,9 +29,13 @@ internal sealed class HistoryMaintenance
         _remover = new HistoryFileRemover(turn, store, memory, jobs, loader.Options);
         _repairer = new HistoryFileRepairer(turn, store, replicator, jobs);
         _unreadableExpirer = new UnreadableEntryExpirer(turn, store, replicator);
+        _logEraser = new LogEraser(turn, store, loader.Options);
+        Eraser = new FileEraser(turn, store, replicator, Archiver, _compactor);
     }
 
     public Archiver Archiver { get; }
+
+    public FileEraser Eraser { get; }
 
     public HistoryLook Statistics => new(
         _store.History.All.Count, _store.History.Bytes, _store.Buckets.Sum(static bucket => (long)(bucket.Archive?.Totals.Workflows ?? 0)))
@@ -46,6 +51,8 @@ internal sealed class HistoryMaintenance
         Archiver.OnTick();
         if (_store.History.All.Count > 0) MaintainFiles();
         _remover.OnTick();
+        Eraser.OnTick();
+        _logEraser.OnTick();
     }
 
     private void MaintainFiles()
