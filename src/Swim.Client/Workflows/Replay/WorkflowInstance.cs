@@ -54,6 +54,7 @@ internal sealed class WorkflowInstance
         UsesRuntimeAsync = WorkflowCode.UsesRuntimeAsync(Method.Source!.Owner.Type);
         var headers = new SortedList<string, string>(task.Headers, StringComparer.Ordinal);
         headers.Remove(SensitivePaths.Header);
+        headers.Remove(LabelsHeader.Name);
         Headers = new ReadOnlyDictionary<string, string>(headers);
         Scheduler = new WorkflowScheduler(new SourceLine($"the start of {Method.Origin}", 0), _escapes.OnLateEscape);
         Versions = new RunVersions(Method, Scheduler);

@@ -1,6 +1,5 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Scheduling;
 using Swim.Core.State;
 using Swim.Core.Workflows;
 

@@ -78,6 +78,9 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
         Expiring,
     }
 
+    /// <summary>Identifies the round in progress, or is null if there is none.</summary>
+    public object? CurrentRound => _round;
+
     private long UsedBytes => store.Resources.Memory.Bytes;
 
     private MemoryShares Shares => store.Resources.Shares;

@@ -136,6 +136,7 @@ class JobRequest:
         else:
             request.key, request.key_is_generated = new_key(), True
         _name_origin(request)
+        _inherit_labels(request)
         return request
 
 
@@ -149,7 +150,16 @@ def submit_request(document: Document, input: object, options: Mapping[str, obje
         request.call_id, request.call_is_new = _new_call_id(), True
     request.idempotency_key = request.idempotency_key or new_key()
     _name_origin(request)
+    _inherit_labels(request)
     return request
+
+
+def _inherit_labels(request: Message) -> None:
+    """Passes the running job's labels on in an internal header, unless that would exceed a node's limit of 64 headers and 4 KiB."""
+    if (job := current.get()) and job._labels:
+        headers = {**request.headers, "swim-labels": job._labels}
+        if len(headers) <= 64 and sum(len(f"{name}{value}".encode()) for name, value in headers.items()) <= 4096:
+            request.headers["swim-labels"] = job._labels
 
 
 def _name_origin(request: Message) -> None:

@@ -5,7 +5,7 @@ import {
   AckLevel, EnqueueJobRequestSchema, IfKeyExists, SubmitWorkflowRequestSchema, type EnqueueJobRequest, type SubmitWorkflowRequest,
 } from '../generated/swim/v1/workflows_pb.js';
 import { checkOptions, isRecord, rule } from '../util/checks.js';
-import { currentJob } from '../util/current-job.js';
+import { currentJob, LABELS_HEADER } from '../util/current-job.js';
 import { toInt64 } from '../util/duration.js';
 import { toArgumentsJson, toDocument, toJson } from '../util/json.js';
 import type { Handler } from '../worker/handler.js';
@@ -81,11 +81,19 @@ function commonFields(options: StartOptions, namespace: string) {
     after: typeof options.after === 'object' ? options.after.id : options.after,
     evenIfFailed: options.evenIfFailed,
     evenIfCancelled: options.evenIfCancelled,
-    headers: { ...options.headers },
+    headers: withLabels({ ...options.headers }, caller?.labels),
     labels: { ...options.labels },
     failureHandler: options.failureHandler && nameOf(options.failureHandler),
     ack: options.ack && ACK_LEVELS[options.ack],
   };
+}
+
+// A node accepts 64 headers of 4 KiB in total, and the inherited labels must not make a call fail.
+function withLabels(headers: Record<string, string>, labels: string | undefined): Record<string, string> {
+  if (labels === undefined) return headers;
+  const all = { ...headers, [LABELS_HEADER]: labels };
+  const entries = Object.entries(all);
+  return entries.length <= 64 && Buffer.byteLength(entries.flat().join('')) <= 4096 ? all : headers;
 }
 
 function hasKeyRule({ ifKeyExists = 'once' }: StartOptions): boolean {

@@ -35,13 +35,10 @@ internal sealed class KeyArbiter(
     public const long PollMs = 2_000;
 
     /// <summary>Begins the key of a workflow that is the lease of a lock on a Hangfire recurring job.</summary>
-    public const string LockPrefix = "hf-lock/";
+    public const string LockPrefix = GeneratedKeyPrefixes.HangfireLock;
 
     /// <summary>Begins the key of a Hangfire job, which continues with the job's ID.</summary>
-    public const string HangfireJobPrefix = "hf/";
-
-    // Swim generates the keys with these prefixes, and all submissions with such a key stand for the same work.
-    private static readonly string[] GeneratedPrefixes = [HangfireJobPrefix, LockPrefix, "schedule/"];
+    public const string HangfireJobPrefix = GeneratedKeyPrefixes.HangfireJob;
 
     private long _nextSweepTicks = long.MinValue;
 
@@ -51,8 +48,7 @@ internal sealed class KeyArbiter(
     public Predicate<WorkflowCells>? TryResolveHeldCall { get; set; }
 
     /// <summary>Returns true if the key is one that Swim generates for Hangfire or for a schedule.</summary>
-    public static bool HasGeneratedPrefix(string key) =>
-        Array.Exists(GeneratedPrefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal));
+    public static bool HasGeneratedPrefix(string key) => GeneratedKeyPrefixes.Matches(key);
 
     /// <summary>Returns true if a user has chosen the submission's plain key.</summary>
     public static bool HasUserKey(SubmitCommand submit) =>
