@@ -230,7 +230,8 @@ internal sealed class WorkflowScheduler(SourceLine start, Action onLateEscape) :
             return base.Wait(waitHandles, waitAll, millisecondsTimeout < 0 ? Timeout.Infinite : millisecondsTimeout - BriefWaitMs);
         }
 
-        private static bool IsWaitForTask(StackFrame frame) => frame.GetMethod() is { } method
+        // `WaitAsync` doesn't wait for its task, but it can wait for the lock of the timer queue.
+        private static bool IsWaitForTask(StackFrame frame) => frame.GetMethod() is { Name: not nameof(Task.WaitAsync) } method
             && method.DeclaringType == typeof(Task) && method.Name.Contains(nameof(Task.Wait), StringComparison.Ordinal);
     }
 }

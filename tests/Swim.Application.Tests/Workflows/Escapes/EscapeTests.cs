@@ -109,6 +109,14 @@ public sealed class EscapeTests
     }
 
     [Fact]
+    public async Task A_contended_lock_inside_WaitAsync_is_not_a_blocking_wait()
+    {
+        var run = Uncached(static wf => TickAsync(wf, 2).WaitAsync(Minute, new ContendedTime())).StartUnchecked();
+
+        Assert.Equal("", await run.FinishAsync());
+    }
+
+    [Fact]
     public async Task A_run_with_an_overdue_timer_can_be_cancelled()
     {
         var run = Uncached(static wf => TickAsync(wf, Ticks).WaitAsync(Minute)).StartUnchecked();
@@ -180,5 +188,16 @@ public sealed class EscapeTests
     private static async Task TickAsync(WorkflowContext wf, int count)
     {
         for (var tick = 0; tick < count; tick++) await wf.DelayAsync(TimeSpan.FromSeconds(1));
+    }
+
+    /// <summary>Waits briefly whenever it creates a timer, as the runtime does while another thread uses the timer queue.</summary>
+    private sealed class ContendedTime : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            using var taken = new ManualResetEvent(false);
+            taken.WaitOne(1);
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
     }
 }
