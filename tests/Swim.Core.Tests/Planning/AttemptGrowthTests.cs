@@ -5,7 +5,6 @@ using Swim.Core.Scheduling;
 using Swim.Core.State;
 using Swim.Core.Tests.Kernel;
 using Swim.Core.Tests.Methods;
-using Swim.Core.Workflows;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -29,13 +28,13 @@ public sealed class AttemptGrowthTests(ITestOutputHelper output)
 
     [Theory, Trait("Speed", "Slow")]
     [InlineData(Place.TopLevel, Retry), InlineData(Place.Child, Retry), InlineData(Place.Step, Retry)]
-    [InlineData(Place.TopLevel, Retry + Undo), InlineData(Place.Child, Retry + Undo), InlineData(Place.Step, Retry + Undo)]
     [InlineData(Place.TopLevel, Retry + Once), InlineData(Place.Child, Retry + Once), InlineData(Place.Step, Retry + Once)]
     [InlineData(Place.TopLevel, Retry + "," + Until), InlineData(Place.TopLevel, Retry + Once + "," + Until)]
     [InlineData(Place.Child, Retry + Once + "," + Until)]
     public void A_waiting_task_does_not_grow(Place place, string task) => Assert.Equal(0, BytesPerAttempt(place, task));
 
     [Theory, Trait("Speed", "Slow")]
+    [InlineData(Retry + Undo, 200)]
     [InlineData(Retry + ""","compensate":{"tool":"a:undo","if_unknown":"run"}""", 400)]
     [InlineData(Retry + Undo + "," + Until, 400)]
     [InlineData(""" "run":{"tasks":[{"id":"t","tool":"a:step"}],"output":"$OUTPUT[t]"}, """ + Until, 2_000)]
@@ -57,15 +56,12 @@ public sealed class AttemptGrowthTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void The_late_success_of_an_attempt_whose_claim_was_replaced_is_compensated()
+    public void The_late_success_of_a_dropped_attempt_is_compensated()
     {
         var run = Start(Place.TopLevel, Retry + Undo);
         var attempts = Enumerable.Range(0, Warmup).Select(_ => EndAttempt(run, succeeds: false)).ToList();
-        var (late, root) = (attempts[2], run.Cluster.Replicas.Values.First().Find(run.Id)!);
+        var late = attempts[2];
         var attempt = late.Assignment.Dispatch.Attempt;
-        var first = root.Effects!.ClaimOf(attempts[0].Assignment.Dispatch.Attempt)!.Value;
-        Assert.Null(root.Effects!.ClaimOf(attempt));
-        Assert.Equal(first.Key, root.Effects!.InferClaimOf(attempt)!.Value.Key);
         run.Fail(run.Take("step"), "FATAL");
 
         var outcome = new AttemptOutcome(AttemptOutcomeKind.Succeeded, "7"u8.ToArray(), TaskFailure.None, 0, 0);

@@ -2,6 +2,7 @@ using Swim.Core.Primitives;
 using Swim.Core.State;
 using Swim.Core.Workflows;
 using Swim.Simulation.Evidence;
+using Swim.Simulation.Faults;
 using Swim.Simulation.Nodes;
 
 namespace Swim.Simulation.Checkers;
@@ -35,6 +36,11 @@ internal sealed class MinorityHoldsBackChecker(Simulator simulator) : IChecker, 
     {
         // Only a fault or the heal changes a link.
         if (_seen == (cluster.Faults.Count, cluster.IsHealed)) return;
+
+        // A flapping link can be repaired and cut again between two looks.
+        var mends = cluster.Faults.Skip(_seen.Faults).OfType<MendFault>().Where(static mend => !mend.OnlyPackets).ToList();
+        foreach (var link in mends.SelectMany(static mend => mend.From.SelectMany(from => mend.To.Select(to => (from, to)))))
+            _cutSince.Remove(link);
         _seen = (cluster.Faults.Count, cluster.IsHealed);
         for (var from = 0; from < cluster.Nodes.Count; from++)
         {

@@ -6,8 +6,8 @@ using Swim.Core.State;
 namespace Swim.Core.Scheduling;
 
 /// <summary>
-/// Tracks since when this node has been in a minority, and since when other members have been absent while it wasn't. Time in a minority
-/// doesn't count as their absence, because they may have been working together on the other side.
+/// Tracks since when this node has been in a minority, and since when other members have been unable to write. In a minority, that is known
+/// only of the members on this side, because the others may have been working together.
 /// </summary>
 internal sealed class AbsenceTracker(TurnContext turn, CellStore store)
 {
@@ -27,16 +27,17 @@ internal sealed class AbsenceTracker(TurnContext turn, CellStore store)
     public void Update()
     {
         var isInMinority = turn.IsInMinorityOrDemoted;
-        if (isInMinority == _minoritySince.HasValue && ReferenceEquals(_placement, turn.Placement)) return;
+        if (!isInMinority && _minoritySince is null && ReferenceEquals(_placement, turn.Placement)) return;
         _placement = turn.Placement;
         if (!isInMinority && _minoritySince.HasValue) EndedMinorities++;
         _minoritySince = isInMinority ? _minoritySince ?? store.Clock.Last : null;
-        var absent = isInMinority ? [] : turn.Placement.OtherHolders.Where(member => !turn.Placement.CanWrite(member)).ToHashSet();
+        var absent = turn.Placement.OtherHolders.Where(member => !turn.Placement.CanWrite(member))
+            .Where(member => !isInMinority || turn.Minority?.JoinedMsByPeer.ContainsKey(member) == true).ToHashSet();
         foreach (var member in _absentSince.Keys.Except(absent).ToList()) _absentSince.Remove(member);
         foreach (var member in absent) _absentSince.TryAdd(member, turn.Now);
     }
 
-    /// <summary>Returns true if the member has been absent since before the workflow was submitted, and so can't know it.</summary>
+    /// <summary>Returns true if the member has been absent since before the workflow was submitted, and so hasn't chosen it.</summary>
     public bool HasMissed(NodeId member, WorkflowCells workflow) =>
         _absentSince.TryGetValue(member, out var since) && LatestWallMsOf(since) + ClockMarginMs <= workflow.Created.PhysicalMs;
 

@@ -117,10 +117,12 @@ internal sealed class KeyArbiter(
     /// <summary>Begins or continues the check and the repairs that <see cref="IsLossConfirmed"/> waits for.</summary>
     public void ConfirmLoss(WorkflowCells loser, WorkflowId holder)
     {
-        if (!LossNeedsCheck(loser, holder) || BeginCheck(loser) is not { HasPassed: true } decision) return;
+        if (!LossNeedsCheck(loser, holder)) return;
+        Absences.Update();
+        if (BeginCheck(loser) is not { HasPassed: true } decision) return;
 
         // No caller is waiting, so one repair at a time is enough.
-        foreach (var member in UnsettledMembers(decision).Take(1)) Settle(decision, member);
+        foreach (var member in PossibleChoosers(decision, loser).Take(1)) Settle(decision, member);
     }
 
     /// <summary>
@@ -130,7 +132,7 @@ internal sealed class KeyArbiter(
     /// </summary>
     public bool IsLossConfirmed(WorkflowCells loser, WorkflowId holder) => !LossNeedsCheck(loser, holder)
         || (holds.Find(loser.Id, HeldDecisions.WholeWorkflow, DecisionKind.Key) is { HasPassed: true } decision
-            && !UnsettledMembers(decision).Any());
+            && !PossibleChoosers(decision, loser).Any());
 
     private bool NeedsMajority(SubmitCommand submit) => turn.IsInMinorityOrDemoted && !HasGeneratedPrefix(submit.Key);
 
@@ -155,6 +157,9 @@ internal sealed class KeyArbiter(
     // other member in a repair.
     private IEnumerable<NodeId> UnsettledMembers(HeldDecision decision) => turn.Placement.OtherHolders.Where(member =>
         IsHomeOwner(decision, member) ? !decision.Check.IsConfirmedBy(member) : !holds.Checker.HasSettledEarlierRings(member));
+
+    private IEnumerable<NodeId> PossibleChoosers(HeldDecision decision, WorkflowCells proposal) =>
+        UnsettledMembers(decision).Where(member => !Absences.HasMissed(member, proposal));
 
     // It does no harm if the member has chosen the lowest proposal too. A graceful shutdown proves nothing, because a draining member still
     // chooses, and can be killed before it has pushed its choice.

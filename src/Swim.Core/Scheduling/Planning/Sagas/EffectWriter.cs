@@ -36,7 +36,7 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
     /// Returns the idempotency key with which an attempt was claimed. A merge may have changed its generation's key since then.
     /// </summary>
     public static ulong KeyOf(WorkflowCells cells, AttemptId attempt) =>
-        (cells.Definition!.Tasks[attempt.Task].Compensation is null ? null : FindClaim(cells, attempt)?.Key)
+        (cells.Definition!.Tasks[attempt.Task].Compensation is null ? null : cells.Effects?.ClaimOf(attempt)?.Key)
         ?? TaskKeys.Of(cells, attempt.Task, attempt.Generation);
 
     /// <summary>Records the facts of a claim. It is called for every claim, in the same log record.</summary>
@@ -48,8 +48,7 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
         var claim = ClaimOf(cells, attempt, inputs);
 
         // If an attempt with an unknown outcome must be compensated, its end is awaited, because it could take effect after its undo.
-        if (claim.IsUndoneIfUnknown) Write(cells.Root!, id, claim with { End = ClaimEndState.Awaited });
-        else if (!TryReplaceOldClaim(cells.Root!, id, claim)) Write(cells.Root!, id, claim);
+        Write(cells.Root!, id, claim with { End = claim.IsUndoneIfUnknown ? ClaimEndState.Awaited : ClaimEndState.Untracked });
     }
 
     /// <summary>
@@ -127,7 +126,8 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
         var key = new Subkey(effect.Saga, effect.Key, hash);
         if (root.Find(CellKind.Effect, key) is not null) return false;
         writes.Write(new CellKey(root.Id, CellKind.Effect, key), payload);
-        ChargeRebuild(root, effect);
+        // The write has made the effect table read all facts of this effect again, so that work is charged.
+        root.OwningBucket!.Budget.Spend((long)(root.Effects?.Find(effect)?.Attempts.Count ?? 0) * TurnBudget.ItemCost);
         return true;
     }
 
@@ -143,38 +143,6 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
     {
         var entry = new PhaseEntry(cells.Generation, WorkflowPhase.RollingBack, cause);
         writes.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
-    }
-
-    // A write makes the tracker read all facts of its effect again.
-    private static void ChargeRebuild(WorkflowCells root, EffectId effect) =>
-        root.OwningBucket!.Budget.Spend((long)(root.Effects?.Find(effect)?.Attempts.Count ?? 0) * TurnBudget.ItemCost);
-
-    // Keeps the facts from growing with the attempts. Of this node's claims that differ only in their tokens, the first and the latest few
-    // stay, and the new claim takes the cell of the one in between. No other node writes to that cell, so no merge loses a claim.
-    private bool TryReplaceOldClaim(WorkflowCells root, EffectId effect, AttemptFact claim)
-    {
-        if (root.Effects?.Find(effect) is not { Attempts.Count: > AttemptTrimmer.LatestKept } || !writes.MayDropAttempts) return false;
-        var alike = root.CellsFrom(CellKind.Effect, new Subkey(effect.Saga, effect.Key)).TakeWhile(cell => cell.Key.Subkey.B == effect.Key)
-            .Where(cell => cell.Node == turn.Self && IsAlike(cell)).OrderBy(static cell => cell.Timestamp).ToList();
-        if (alike.Count <= AttemptTrimmer.LatestKept) return false;
-        var (old, timestamp) = (alike[^AttemptTrimmer.LatestKept], writes.NextTimestamp());
-
-        // After this node's clock was set back, the old claim would win the merge.
-        if (timestamp.Value <= old.Timestamp.Value) return false;
-        writes.Write(timestamp, old.Key, claim.Encode());
-        ChargeRebuild(root, effect);
-        return true;
-
-        bool IsAlike(Cell cell) => CellPayloads.Read(cell, EffectFact.Read) is AttemptFact fact
-            && cell.Payload.Span.SequenceEqual((claim with { Token = fact.Token }).Encode());
-    }
-
-    // A dropped attempt can still report a success. If its claim was replaced, an earlier claim has the same key and inputs.
-    private static (ulong Key, AttemptFact Fact)? FindClaim(WorkflowCells cells, AttemptId attempt)
-    {
-        if (cells.Effects?.ClaimOf(attempt) is { } claim) return claim;
-        var end = CellPayloads.AttemptEndKey(attempt.Task, attempt.Generation, attempt.Attempt, NodeId.None);
-        return DroppedAttempts.Covers(cells, new CellKey(cells.Id, CellKind.AttemptEnd, end)) ? cells.Effects?.InferClaimOf(attempt) : null;
     }
 
     // A handler that its node has abandoned may still be running. So may a request that the server hasn't answered itself, including one
@@ -199,7 +167,7 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
     private static AttemptFact KnownClaimOf(WorkflowCells cells, AttemptId attempt)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
-        return FindClaim(cells, attempt)?.Fact is { } known && task.IsValidInputCount(known.InputOutcomes.Count)
+        return cells.Effects!.ClaimOf(attempt)?.Fact is { } known && task.IsValidInputCount(known.InputOutcomes.Count)
             ? known
             : ClaimOf(cells, attempt, StaleInputs.CurrentInputsOf(cells, task));
     }
@@ -241,7 +209,8 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
     // kept the key, as retries normally do.
     private EffectId? EffectOf(WorkflowCells cells, AttemptId attempt)
     {
-        if (FindClaim(cells, attempt) is { } claim) return new EffectId(cells.SagaId, claim.Key);
+        if (cells.Effects!.ClaimOf(attempt) is not null)
+            return new EffectId(cells.SagaId, KeyOf(cells, attempt));
         var known = cells.StatusOf(attempt.Task)?.Generation ?? 0;
         var isKeyMissing = Generations.IsRetryCellMissing(cells, cells.Definition!.Tasks[attempt.Task], attempt.Generation);
         if ((isKeyMissing || known < attempt.Generation) && turn.Placement.OtherHolders.Any(turn.Placement.IsDown)) return null;

@@ -5,8 +5,8 @@ namespace Swim.Core.State;
 
 /// <summary>
 /// The payload of a cell of kind <see cref="CellKind.Effect"/>, which records a fact about an effect or its compensation (undo). An effect
-/// is what a task did under one idempotency key. Every node derives the pending compensations of a saga from these facts. They are
-/// never removed, but a claim can replace an older one that differs only in its token.
+/// is what a task did under one idempotency key. These facts are only ever added, and every node derives the pending compensations of a
+/// saga from them.
 /// </summary>
 internal abstract record EffectFact(EffectFactKind Kind)
 {

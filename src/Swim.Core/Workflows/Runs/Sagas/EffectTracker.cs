@@ -104,19 +104,6 @@ internal sealed class EffectTracker
     public (ulong Key, AttemptFact Fact)? ClaimOf(AttemptId attempt) =>
         _claims.TryGetValue((attempt.Workflow, attempt.Task, attempt.Token), out var claim) ? claim : null;
 
-    /// <summary>
-    /// Returns the claim of an attempt whose fact a later claim has replaced, from the nearest earlier claim in its generation. Returns
-    /// null if there is none, or if the task's claims are never replaced.
-    /// </summary>
-    public (ulong Key, AttemptFact Fact)? InferClaimOf(AttemptId attempt)
-    {
-        var earlier = _claims.Values.Where(claim => claim.Fact is { IsUndoneIfUnknown: false } fact && fact.Token < attempt.Token
-            && (fact.Workflow, fact.Task, fact.Generation) == (attempt.Workflow, attempt.Task, attempt.Generation)).ToList();
-        if (earlier.Count == 0) return null;
-        var (key, nearest) = earlier.MaxBy(static claim => (claim.Fact.Token, claim.Key));
-        return (key, nearest with { Token = attempt.Token, End = ClaimEndState.Untracked });
-    }
-
     /// <summary>Updates the state after a cell with a fact, a saga's decision or the start of a rollback was stored.</summary>
     public void OnCell(in CellKey key)
     {
@@ -149,12 +136,6 @@ internal sealed class EffectTracker
         var effect = new Effect(id, cells);
         if (effect.Source is null) return;
         _factCount += effect.FactCount - (saga.Find(id.Key)?.FactCount ?? 0);
-        foreach (var old in saga.Find(id.Key)?.Attempts ?? [])
-        {
-            if (ClaimOf(new AttemptId(old.Workflow, old.Task, old.Generation, 0, old.Token))?.Key == id.Key)
-                _claims.Remove((old.Workflow, old.Task, old.Token));
-        }
-
         saga.Put(effect);
         foreach (var claim in effect.Attempts.Where(static fact => fact.Kind == EffectFactKind.Claimed))
             _claims[(claim.Workflow, claim.Task, claim.Token)] = (id.Key, claim);
