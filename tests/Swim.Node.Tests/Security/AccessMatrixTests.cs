@@ -20,6 +20,7 @@ public sealed partial class AccessMatrixTests
     private const string OfSubmit = "read enqueue retry signal cancel reschedule pause rollback schedules";
     private const string OfOperators = "read retry signal cancel reschedule pause rollback schedules delete pools cluster admin";
     private const string Everything = $"{OfOperators} enqueue";
+    private const int TriesMax = 4;
     private static readonly string Id = new('a', 32);
 
     // What each method needs. The others need "read". No run waits for an approval here, so answering one counts as a signal.
@@ -161,34 +162,46 @@ public sealed partial class AccessMatrixTests
             var method = ApiMethods.Named(route.Rule.Name);
             var takesNamespace = method.Descriptor.InputType.FindFieldByName("namespace") is not null;
             var query = (takesNamespace ? $"?namespace={Namespace}" : "") + (route.Rule.Name == "SignalWorkflow" ? "&name=go" : "");
-            using var request = new HttpRequestMessage(new(route.Method), root + Parameter().Replace(route.Pattern[1..], Id) + query);
-            if (route.TakesDocument) request.Content = new StringContent(Echo, null, "application/yaml");
             var json = route.Rule.Name == "EnqueueJobs" ? """{ "jobs": [] }""" : "{}";
-            if (route.TakesEntries || route.TakesMessage) request.Content = new StringContent(json, null, "application/json");
-            await CheckAsync($"{route.Method} {route.Pattern}", NeedOfMethod(route.Rule.Name), request);
+            using var content = route.TakesEntries || route.TakesMessage ? new StringContent(json, null, "application/json")
+                : route.TakesDocument ? new StringContent(Echo, null, "application/yaml") : null;
+            var path = Parameter().Replace(route.Pattern[1..], Id) + query;
+            await CheckAsync($"{route.Method} {route.Pattern}", NeedOfMethod(route.Rule.Name), new(route.Method), path, content);
         }
 
         foreach (var path in new[] { "openapi.json", $"?namespace={Namespace}" })
-            await CheckAsync($"GET {path}", "read", new(HttpMethod.Get, root + path));
+            await CheckAsync($"GET {path}", "read", HttpMethod.Get, path, content: null);
         foreach (var action in ActionNames)
         {
             var view = action == "submit" ? "&view=submit" : "";
-            using var request = new HttpRequestMessage(HttpMethod.Post, $"{root}?namespace={Namespace}{view}");
             var target = action is "approve" or "reject" ? $"{Id}:approval" : Id;
-            request.Content =
+            using var form =
                 new FormUrlEncodedContent([new("action", action), new("target", target), new("event", "go"), new("document", Echo)]);
-            await CheckAsync($"the action {action}", NeedOfAction(action), request);
+            await CheckAsync($"the action {action}", NeedOfAction(action), HttpMethod.Post, $"?namespace={Namespace}{view}", form);
         }
 
         Assert.True(wrong.Count == 0, $"As '{user}' under {root}:\n{string.Join('\n', wrong)}");
 
-        async Task CheckAsync(string what, string need, HttpRequestMessage request)
+        async Task CheckAsync(string what, string need, HttpMethod method, string path, HttpContent? content)
         {
-            using var response = await http.SendAsync(request);
+            using var response = await SendUntilAnsweredAsync(http, method, root + path, content);
             var isDenied = response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden
                 || (await response.Content.ReadAsStringAsync()).Contains(LoginField, StringComparison.Ordinal);
             var isBroken = response.StatusCode is HttpStatusCode.InternalServerError or HttpStatusCode.TooManyRequests;
             if (isBroken || isDenied == rights.Split(' ').Contains(need)) wrong.Add($"{what} returned {response.StatusCode}");
+        }
+    }
+
+    // An application waits only ten seconds for its node, and a timeout on a busy machine says nothing about the user's rights.
+    private static async Task<HttpResponseMessage> SendUntilAnsweredAsync(
+        HttpClient http, HttpMethod method, string address, HttpContent? content)
+    {
+        for (var tries = 1; ; tries++)
+        {
+            var response = await http.SendAsync(new(method, address) { Content = content });
+            if (response.StatusCode != HttpStatusCode.GatewayTimeout) return response;
+            response.Dispose();
+            Assert.True(tries < TriesMax, $"{method} {address} timed out {tries} times.");
         }
     }
 
