@@ -28,12 +28,12 @@ internal sealed class SensitiveCopies(SensitiveValue[] values)
     [
         .. values.Concat(values.Select(static value => value with { Text = new DecodedText(value.Text).DecodeUrl().Text }))
             .Where(static value => value.Text.Length >= ValueLengthMin)
-            .Select(static value => value with { Text = WithoutPlus(value.Text) }).Distinct(),
+            .Select(static value => value with { Text = Fold(value.Text) }).Distinct(),
     ];
 
     public string HideIn(string text)
     {
-        if (_patterns.Length == 0 || text.Length < ValueLengthMin) return text;
+        if (_patterns.Length == 0 || text.Length < ValueLengthMin || text == SensitiveRemnants.Withheld) return text;
 
         // Nothing is replaced until all forms were searched, because one form may match only the part of a copy before its first escape.
         bool[]? isHidden = null;
@@ -55,8 +55,8 @@ internal sealed class SensitiveCopies(SensitiveValue[] values)
         return hidden.ToString();
     }
 
-    // Form encoding writes a space as a plus sign, so the two count as the same character.
-    private static string WithoutPlus(string text) => text.Replace('+', ' ');
+    // Letter case is ignored. Form encoding writes a space as a plus sign, so those two count as the same character too.
+    private static string Fold(string text) => text.Replace('+', ' ').ToUpperInvariant();
 
     // Marks each copy that begins with the first `length` characters of the pattern, for as long as it matches.
     private static void Mark(DecodedText source, string text, SensitiveValue pattern, int length, ref bool[]? isHidden)
@@ -78,7 +78,7 @@ internal sealed class SensitiveCopies(SensitiveValue[] values)
 
     private void Mark(DecodedText source, ref bool[]? isHidden)
     {
-        var text = WithoutPlus(source.Text);
+        var text = Fold(source.Text);
         foreach (var pattern in _patterns)
         {
             Mark(source, text, pattern, pattern.Text.Length, ref isHidden);

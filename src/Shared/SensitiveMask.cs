@@ -42,24 +42,42 @@ internal sealed class SensitiveMask
     // Unmarked values that may be copies of sensitive ones. They have a limit of their own, so that they never displace marked values.
     private readonly SensitiveValue[] _possibleCopies;
 
-    private SensitiveMask(string[] paths, SensitiveValue[] values, SensitiveValue[] possibleCopies) =>
-        (_paths, _values, _possibleCopies) = (paths, values, possibleCopies);
+    // True if some marked values aren't remembered.
+    private readonly bool _isIncomplete;
+
+    private SensitiveMask(string[] paths, SensitiveValue[] values, SensitiveValue[] possibleCopies, bool isIncomplete) =>
+        (_paths, _values, _possibleCopies, _isIncomplete) = (paths, values, possibleCopies, isIncomplete);
+
+    /// <summary>A mask for unknown values, which hides all JSON values and withholds all text.</summary>
+    public static SensitiveMask Everything => new([SensitivePaths.All], [], [], isIncomplete: true);
+
+    /// <summary>True if the mask knows at least one marked value.</summary>
+    public bool HasValues => _values.Length > 0;
 
     private SensitiveCopies Copies => field ??= new([.. _values, .. _possibleCopies]);
 
+    private SensitiveRemnants Remnants => field ??= new(_values.Select(static value => value.Text));
+
+    private bool WithholdsAllText => _isIncomplete || _values.Sum(static value => (long)value.Text.Length) > SensitiveRemnants.LengthMax;
+
     /// <summary>Returns a mask that knows the sensitive values in <paramref name="json"/>, or null if there are no paths.</summary>
     public static SensitiveMask? Of(string paths, ReadOnlySpan<byte> json) =>
-        paths.Length == 0 ? null : new SensitiveMask([], [], []).With(paths, json);
+        paths.Length == 0 ? null : new SensitiveMask([], [], [], isIncomplete: false).With(paths, json);
 
     /// <summary>Like <see cref="Of"/>, but reads only the start of the JSON, so that the cost doesn't grow with its size.</summary>
     public static SensitiveMask? OfStart(string paths, ReadOnlySpan<byte> json) => Of(paths, [])?.With(StartOf(json), StartBytesMax);
 
     /// <summary>Returns a mask for these paths, which knows this mask's values and those in <paramref name="json"/>.</summary>
     public SensitiveMask With(string paths, ReadOnlySpan<byte> json) =>
-        new SensitiveMask(SensitivePaths.Interpret(paths), _values, _possibleCopies).With(json);
+        new SensitiveMask([.. SensitivePaths.Interpret(paths).Select(SensitivePaths.Fold)], _values, _possibleCopies, _isIncomplete)
+            .With(json);
+
+    /// <summary>Returns a mask that also knows the sensitive values in <paramref name="json"/>.</summary>
+    public SensitiveMask WithValuesIn(ReadOnlySpan<byte> json) => With(json);
 
     /// <summary>Returns a mask whose <see cref="HideInText"/> also masks the unmarked values in <paramref name="json"/>.</summary>
-    public SensitiveMask WithPossibleCopies(ReadOnlySpan<byte> json) => new(_paths, _values, Of(SensitivePaths.All, json)!._values);
+    public SensitiveMask WithPossibleCopies(ReadOnlySpan<byte> json) =>
+        new(_paths, _values, Of(SensitivePaths.All, json)!._values, _isIncomplete);
 
     /// <summary>Masks a JSON value. If the JSON is truncated or malformed, the result ends with its last complete token.</summary>
     public byte[] HideInJson(ReadOnlySpan<byte> json) => With(json).Rewrite(json, isDocument: false);
@@ -71,8 +89,15 @@ internal sealed class SensitiveMask
     /// <summary>Masks a workflow document. Paths match only within the arguments and inputs of its tasks.</summary>
     public byte[] HideInDocument(ReadOnlySpan<byte> json) => Rewrite(json, isDocument: true);
 
-    /// <summary>Masks the known values in text. It also masks the start of a long value, because the text may be truncated.</summary>
-    public string HideInText(string text) => Copies.HideIn(text);
+    /// <summary>Masks the known values in free text, or withholds the whole text if one may remain in it.</summary>
+    public string HideInText(string text)
+    {
+        if (text.Length == 0) return text;
+        return !WithholdsAllText && HideCopies(text) is var hidden && !Remnants.AreIn(hidden) ? hidden : SensitiveRemnants.Withheld;
+    }
+
+    /// <summary>Masks only the copies that can be recognized. Use it for data, and for descriptions that quote masked text.</summary>
+    public string HideCopies(string text) => Copies.HideIn(text);
 
     private static ReadOnlySpan<byte> StartOf(ReadOnlySpan<byte> json) => json[..Math.Min(json.Length, SkippedBytesMax)];
 
@@ -92,7 +117,7 @@ internal sealed class SensitiveMask
 
     private static void Remember(SensitiveValue value, List<string> names, List<SensitiveValue> found)
     {
-        if (value.Text.Length >= SensitiveCopies.ValueLengthMin && !names.Exists(CopyMembers.Contains)) found.Add(value);
+        if (value.Text.Length > 0 && !names.Exists(CopyMembers.Contains)) found.Add(value);
     }
 
     // Returns the index of the first name that a user chose, or -1 in the parts of a document that define its structure.
@@ -106,11 +131,10 @@ internal sealed class SensitiveMask
 
         // The oldest values are those of the run's input, and the newest are the likeliest to be in use.
         SensitiveValue[] values = [.. _values.Union(found)];
-        return values.Length == _values.Length
-            ? this
-            : new(
-                _paths, values.Length <= ValuesMax ? values : [.. values[..(ValuesMax / 2)], .. values[^(ValuesMax / 2)..]],
-                _possibleCopies);
+        if (values.Length == _values.Length) return this;
+        return values.Length <= ValuesMax
+            ? new(_paths, values, _possibleCopies, _isIncomplete)
+            : new(_paths, [.. values[..(ValuesMax / 2)], .. values[^(ValuesMax / 2)..]], _possibleCopies, isIncomplete: true);
     }
 
     private byte[] Rewrite(ReadOnlySpan<byte> json, bool isDocument, int bytesMax = int.MaxValue)
@@ -125,10 +149,8 @@ internal sealed class SensitiveMask
         var first = FirstUserNameOf(names, isDocument);
         if (first < 0 || names is [DueMember]) return false;
         if (names is [.., var last] && CopyMembers.Contains(last)) return true;
-        var path = names.Skip(first).Where(static name => name.Length > 0).Aggregate("", SensitivePaths.PathOf);
-        return Array.Exists(_paths, marked => marked == SensitivePaths.All
-            || (path.EndsWith(marked, StringComparison.OrdinalIgnoreCase)
-                && (path.Length == marked.Length || path[^(marked.Length + 1)] == '.')));
+        var path = SensitivePaths.Fold(names.Skip(first).Where(static name => name.Length > 0).Aggregate("", SensitivePaths.PathOf));
+        return Array.Exists(_paths, marked => SensitivePaths.Matches(path, marked));
     }
 
     // Adds the sensitive values to `found`, or writes the masked JSON to `output`.
@@ -158,7 +180,7 @@ internal sealed class SensitiveMask
                 if (examined > bytesMax) return;
                 if (isShown && _values.Length > 0)
                 {
-                    if (isScalar && TextOf(ref reader) is var text && HideInText(text) is var hidden && hidden != text)
+                    if (isScalar && TextOf(ref reader) is var text && HideCopies(text) is var hidden && hidden != text)
                         replacement = Quote(hidden);
                     else if (token == JsonTokenType.PropertyName) replacement = HideName(names, isDocument, ref hiddenNames);
                 }
@@ -199,7 +221,7 @@ internal sealed class SensitiveMask
     {
         var (name, first) = (names[^1], FirstUserNameOf(names, isDocument));
         if (first < 0 || first == names.Count || name.StartsWith("swim-", StringComparison.Ordinal)) return null;
-        var hidden = HideInText(name);
+        var hidden = HideCopies(name);
         if (hidden == name || IsSensitive(names, isDocument)) return null;
 
         // The number keeps the names within an object distinct, which parsers require.

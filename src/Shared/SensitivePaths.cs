@@ -9,7 +9,8 @@ namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Defines the comma-separated list that names the sensitive JSON members of a run, such as <c>password,card.number</c>. A path matches
-/// each member whose own path ends with it, ignoring case and array indexes. Swim.Client compiles this file too.
+/// each member whose own path ends with it, ignoring case, underscores, hyphens and array indexes. Swim.Client compiles this file
+/// too.
 /// </summary>
 internal static class SensitivePaths
 {
@@ -22,13 +23,25 @@ internal static class SensitivePaths
     /// <summary>The request header with which the dashboard and the CLI ask a node to mask its response.</summary>
     public const string MaskingHeader = "swim-mask";
 
-    // This is half of what all headers of a run can have.
-    private const int BytesMax = 2 << 10;
+    /// <summary>The maximum size of a list, which is half of what all headers of a run can have.</summary>
+    public const int BytesMax = 2 << 10;
 
     private static readonly SearchValues<char> Punctuation = SearchValues.Create(";\r\n[]\"'$*0123456789");
 
     /// <summary>Returns the path of a member. <paramref name="parent"/> is empty at the top level.</summary>
     public static string PathOf(string parent, string name) => (parent.Length == 0 ? name : $"{parent}.{name}").Replace(',', '.').Trim();
+
+    /// <summary>Returns the form in which paths are compared. Workers read an argument under any of the spellings that share it.</summary>
+    public static string Fold(string path) =>
+        path.Replace("_", "", StringComparison.Ordinal).Replace("-", "", StringComparison.Ordinal).ToUpperInvariant();
+
+    /// <summary>Returns true if a marked path matches a member's path. Both must be folded.</summary>
+    public static bool Matches(string path, string marked) => marked == All
+        || (path.EndsWith(marked, StringComparison.Ordinal) && (path.Length == marked.Length || path[^(marked.Length + 1)] == '.'));
+
+    /// <summary>Returns true if an entry of a list is a single line that names a member, or all members.</summary>
+    public static bool IsValidEntry(string entry) =>
+        !entry.Any(char.IsControl) && (entry.Any(char.IsAsciiDigit) || Simplify(entry.Replace(',', '.').Replace(';', '.')).Length > 0);
 
     public static string[] Split(string list) => list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
@@ -50,8 +63,10 @@ internal static class SensitivePaths
     public static string Union(string first, string second) =>
         second.Length == 0 || second == first ? first : Join([.. Split(first), .. Split(second)]);
 
-    // Removes quotes, array indexes, the root and wildcards. A path matches at any depth, so the names before a wildcard can be left out.
-    private static string Simplify(string entry)
+    /// <summary>
+    /// Removes quotes, array indexes, the root and wildcards. A path matches at any depth, so the names before a wildcard can be left out.
+    /// </summary>
+    public static string Simplify(string entry)
     {
         var names = entry.Replace("[*]", ".", StringComparison.Ordinal).Split(['.', '[', ']', '"', '\''], StringSplitOptions.TrimEntries)
             .Where(static name => name != "$" && !name.All(char.IsAsciiDigit)).ToList();

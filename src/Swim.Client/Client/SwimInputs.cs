@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
+using Swim.Client.Values;
 using Swim.V1;
 
 namespace Swim.Client;
@@ -37,6 +38,7 @@ public static class SwimInputs
     public static async Task<T?> InputAsync<T>(this WorkflowHandle workflow, CancellationToken cancel = default)
     {
         var response = await FetchInputAsync(workflow, "", 0, cancel).ConfigureAwait(false);
+        MaskedValues.ThrowIf(response.Masked);
         return response.InputJson.Length == 0 ? default : workflow.Client.Json.ForHandlers.Read<T>(response.InputJson);
     }
 
@@ -59,6 +61,7 @@ public static class SwimInputs
     {
         ArgumentException.ThrowIfNullOrEmpty(task);
         var response = await FetchInputAsync(workflow, task, attempt, cancel).ConfigureAwait(false);
+        MaskedValues.ThrowIf(response.Masked);
         return workflow.Client.Json.ForHandlers.Read<T>(response.ArgumentsJson);
     }
 

@@ -14,10 +14,16 @@ internal sealed class MaskingLogger(ILogger log, Func<SensitiveMask?> maskOf) : 
 
     /// <summary>Returns the exception itself if it contains no sensitive value, and otherwise a masked substitute.</summary>
     [return: NotNullIfNotNull(nameof(exception))]
-    public static Exception? Hide(Exception? exception, SensitiveMask? mask) =>
-        mask is not null && exception?.ToString() is { } text && mask.HideInText(text) is var hidden && hidden != text
-            ? new MaskedException(mask.HideInText(exception.Message), hidden)
-            : exception;
+    public static Exception? Hide(Exception? exception, SensitiveMask? mask)
+    {
+        if (mask is null || exception?.ToString() is not { } text) return exception;
+        var (message, hidden) = (mask.HideInText(exception.Message), mask.HideInText(text));
+        if (hidden == text && message == exception.Message) return exception;
+
+        // The type and the stack trace have no values, and are needed most when the message is missing.
+        var isWithheld = hidden == SensitiveRemnants.Withheld || message == SensitiveRemnants.Withheld;
+        return new MaskedException(message, isWithheld ? $"{exception.GetType()}: {message}\n{exception.StackTrace}" : hidden);
+    }
 
     public IDisposable? BeginScope<TState>(TState state) where TState : notnull => log.BeginScope(state);
 

@@ -45,7 +45,7 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
 
     public bool RanOutOfMemory { get; set; }
 
-    /// <summary>Gets or sets the mask for log entries and progress messages, or null if the attempt has no sensitive arguments.</summary>
+    /// <summary>Gets or sets the mask for the application's logs and traces, or null if the attempt has no sensitive arguments.</summary>
     public SensitiveMask? Mask { get; set; }
 
     /// <summary>
@@ -62,11 +62,8 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
     /// </summary>
     public static string Truncate(string text) => text.Length <= TextLengthMax ? text : text[..TextLengthMax];
 
-    /// <summary>Masks text, and then truncates it. In the other order, the start of a sensitive value could remain.</summary>
-    public string Visible(string text) => Truncate(Mask?.HideInText(text) ?? text);
-
     public void Progress(double fraction, string message) =>
-        PutProgress(new WorkerMessage { Progress = new AttemptProgress { Fraction = fraction, Message = Visible(message) } });
+        PutProgress(new WorkerMessage { Progress = new AttemptProgress { Fraction = fraction, Message = Truncate(message) } });
 
     public void Checkpoint(string json) => PutProgress(new WorkerMessage { CheckpointJson = json });
 
@@ -83,7 +80,7 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
 
     public void Log(string level, string text)
     {
-        var entry = new AttemptLog { Level = level, Text = Visible(text) };
+        var entry = new AttemptLog { Level = level, Text = Truncate(text) };
         lock (_lock)
         {
             if (_outcome is not null) return;

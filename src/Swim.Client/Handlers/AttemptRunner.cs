@@ -139,7 +139,7 @@ internal sealed class AttemptRunner(
         var failure = new AttemptFailure
         {
             Code = AttemptOutbox.Truncate(explicitFailure?.Code ?? exception.GetType().Name),
-            Message = outbox.Visible(exception.Message),
+            Message = AttemptOutbox.Truncate(exception.Message),
             Permanent = explicitFailure is { Retryable: false },
             RetryAfterMs = (long)(explicitFailure?.RetryAfter.TotalMilliseconds ?? 0),
         };

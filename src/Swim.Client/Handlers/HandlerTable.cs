@@ -158,13 +158,14 @@ internal sealed class HandlerTable
         Slots = _options.Pools.SlotsOf(names.Key) ?? _options.Slots,
         // Workflow methods are exempt. Their attempts are brief, and one may be needed to cancel the step that holds the last slot.
         ExemptFromTotal = names.All(name => this[name].Declared.IsWorkflow) || _options.IsExemptFromTotal?.Invoke(names.Key) == true,
-        Tasks = { names.Select(TaskWithLimits) },
+        Tasks = { names.Select(TaskWithDeclarations) },
     };
 
-    private V1.WorkerTask TaskWithLimits(string name)
+    private V1.WorkerTask TaskWithDeclarations(string name)
     {
         var task = TaskOf(name, this[name].Settings);
         task.Limits = HandlerLimit.Declare(this[name], name, Json);
+        task.Sensitive.Add(SensitivePaths.Split(this[name].Marks.PathsIn(Json)));
         return task;
     }
 

@@ -46,11 +46,13 @@ internal sealed class FailureArguments(Func<CancellationToken, Task<string>> loa
         using var scope = scopes.CreateScope();
         var client = scope.ServiceProvider.GetRequiredService<SwimClient>();
         var workflow = await client.GetInputAsync(request, cancel).ConfigureAwait(false);
+        MaskedValues.ThrowIf(workflow.Masked);
         if (!IsJob(workflow.DocumentJson)) return workflow.InputJson.Length > 0 ? workflow.InputJson : "null";
 
         // Read the task's arguments instead, because a job's input lacks the value of `SwimJob.Tick`, and can have members that aren't
         // arguments.
         var task = await client.GetInputAsync(new(request) { TaskId = JobDocument.TaskId }, cancel).ConfigureAwait(false);
+        MaskedValues.ThrowIf(task.Masked);
         return task.ArgumentsJson;
     }
 

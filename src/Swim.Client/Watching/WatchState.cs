@@ -66,6 +66,7 @@ internal sealed class WatchState(string workflowId, string @namespace)
             workflow.Tasks[i] = changedTasks.GetValueOrDefault(workflow.Tasks[i].Id, workflow.Tasks[i]);
         (workflow.State, workflow.OutputJson, workflow.FinishedUnixMs, workflow.Durable) =
             (delta.State, delta.OutputJson, delta.FinishedUnixMs, delta.Durable);
+        workflow.Masked = delta.Masked;
         workflow.OutputError = delta.OutputError;
         workflow.Rollback = delta.Rollback;
         workflow.Activity = delta.Activity;

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Swim.Client.Flows.Compiling;
 using Swim.Client.Signals;
+using Swim.Client.Values;
 using Swim.V1;
 
 namespace Swim.Client;
@@ -86,6 +87,7 @@ public sealed class WorkflowHandle
     {
         var request = new GetWorkflowStatusRequest { Namespace = Namespace, WorkflowId = Id, FollowChain = true };
         var status = await _client.GetStatusAsync(request, cancel).ConfigureAwait(false);
+        MaskedValues.ThrowIf(status.Masked);
         return status.StatusJson.Length > 0 ? _client.Json.ForHandlers.Read<T>(status.StatusJson) : default;
     }
 
@@ -226,6 +228,7 @@ public sealed class WorkflowHandle
     internal async Task<T?> ResultAsync<T>(Func<string, T?> read, CancellationToken cancel)
     {
         var workflow = await ResultAsync(cancel).ConfigureAwait(false);
+        MaskedValues.ThrowIf(workflow.Masked);
         if (workflow.OutputError.Length > 0) throw new InvalidOperationException($"Workflow {Id} has no output. {workflow.OutputError}");
         if (workflow.OutputJson.Length == 0)
             throw new InvalidOperationException($"Workflow {Id} has no output. Define one in its document, as in 'output: $OUTPUT[task]'.");

@@ -126,7 +126,7 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
     {
         if (_blocked?.Method is not { BlockReason: { } block, Task: var task }) return null;
         var path = _blocked == listed ? "" : _blocked.PathOf(task.Index);
-        return new RunFailure(path, task.Tool, block.Code, CellPayloads.Clip(block.Message, BlockBytesMax));
+        return RunMasks.Hide(_blocked, new RunFailure(path, task.Tool, block.Code, CellPayloads.Clip(block.Message, BlockBytesMax)));
     }
 
     private void AddToTree(WorkflowCells? cells)

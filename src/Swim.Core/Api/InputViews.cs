@@ -25,8 +25,9 @@ internal static class InputViews
 
     private static InputShown ForMask(WorkflowCells workflow, string task)
     {
-        var paths = RunMasks.PathsOf(task.Length == 0 ? workflow : new TaskSearch(workflow, task).Match?.Cells ?? workflow);
-        return new InputShown(paths.Length == 0 ? default : RunMasks.RootInputOf(workflow), default, default, 0)
+        var cells = task.Length == 0 ? workflow : new TaskSearch(workflow, task).Match?.Cells ?? workflow;
+        var paths = RunMasks.PathsWithDescendants(cells);
+        return new InputShown(paths.Length == 0 ? default : RunMasks.ValuesOf(cells), default, default, 0)
         {
             Headers = StepHeaders.WithSensitive(default, paths),
         };
@@ -46,7 +47,9 @@ internal static class InputViews
             { Failure: null } arguments =>
                 new InputShown(default, default, arguments.Json, attempt) { Checkpoint = PublicCheckpointOf(cells, task, generation) },
             { Failure: var failure } when failure == FlowCodes.NotHereYet => OwnerRejections.NotYet,
-            { Failure: var failure } => NotKnown($"The arguments of '{task.Id}' cannot be made. {failure.Message}"),
+            { Failure: var failure } => NotKnown(
+                $"The arguments of '{task.Id}' cannot be made. "
+                + (RunMasks.OfAllValues(cells)?.HideInText(failure.Message) ?? failure.Message)),
         };
     }
 

@@ -56,7 +56,9 @@ internal sealed class OverviewCache(TurnContext turn, SlotOfferTable offers, Jou
             _runCount++;
             if (run.Cells.Lineage is not null || !served.Contains(run.Cells.Bucket) || run.Summary is not { } summary) return true;
             if (summary.Namespace != @namespace) tally.AddNamespace(summary.Namespace);
-            else tally.Add(position.Created.PhysicalMs, summary, run.Failure, finder.Of(run.Cells, summary), ActivityOf(run));
+            else tally.Add(
+                position.Created.PhysicalMs, summary, RunMasks.Hide(run.Cells, run.Failure), finder.Of(run.Cells, summary),
+                ActivityOf(run));
             return true;
         }
 

@@ -229,6 +229,7 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         components.Agreement.OnTick();
         components.Commands.OnTick();
         if (_replicator.Readiness.IsReady) components.MemberRemover.OnTick();
+        if (_replicator.Readiness.IsReady) components.Writes.WriteDeclaredMarks();
         components.Runs.OnTick(_turn.Now);
         _store.Resources.ParsedValues.OnTick(_turn.Now);
         _store.Resources.DecodedCells.Clear();

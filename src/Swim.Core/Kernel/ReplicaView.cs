@@ -29,6 +29,9 @@ internal abstract class ReplicaView
     /// <summary>The IDs of the revoked tokens. The returned set is an immutable snapshot.</summary>
     public IReadOnlySet<ulong> RevokedTokens => Store.System.RevokedTokens;
 
+    /// <inheritdoc cref="DeclaredMarks"/>
+    public DeclaredMarks Marks => Store.System.Marks.Current;
+
     /// <summary>The number of cells that this node stores.</summary>
     public long CellCount => Store.CellCount;
 

@@ -37,4 +37,7 @@ internal enum ActionGrants
 
     /// <summary>Pause, throttle and resume pools and handlers, and close circuit breakers.</summary>
     Pools = 1 << 10,
+
+    /// <summary>Get the real values of sensitive members. No role lists it: see <see cref="Grants.MayReveal"/>.</summary>
+    Reveal = 1 << 11,
 }

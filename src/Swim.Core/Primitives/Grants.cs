@@ -40,8 +40,11 @@ internal sealed class Grants
     // Each word is a tool or `serve=POOL`.
     private readonly string[] _toolsAndPools;
 
-    private Grants(Role role, IReadOnlyList<string> namespaces, ActionGrants actions, string[] toolsAndPools) =>
+    private Grants(Role role, IReadOnlyList<string> namespaces, ActionGrants actions, string[] toolsAndPools)
+    {
         (Role, Namespaces, Actions, _toolsAndPools) = (role, namespaces, actions, toolsAndPools);
+        MayReveal = role >= Role.Submit || actions.HasFlag(ActionGrants.Reveal);
+    }
 
     /// <summary>The grants that allow everything.</summary>
     public static Grants All { get; } = new(Role.Admin, [], ActionsOf(Role.Admin), []);
@@ -57,6 +60,12 @@ internal sealed class Grants
 
     /// <summary>The allowed actions. They include all those of the role, except perhaps <see cref="ActionGrants.Enqueue"/>.</summary>
     internal ActionGrants Actions { get; }
+
+    /// <summary>
+    /// True if the caller gets the real values of sensitive members. The role <c>submit</c> implies that for a token, because programs read
+    /// results with it, but not for <see cref="ForPerson">a person</see>.
+    /// </summary>
+    internal bool MayReveal { get; private init; }
 
     /// <summary>
     /// The text that is stored with a caller's work. The core checks only its tools, so the text leaves out what 0.7.0 can't parse: the
@@ -127,8 +136,14 @@ internal sealed class Grants
         IReadOnlyList<string> namespaces = Namespaces.Count == 0 ? other.Namespaces : [.. Namespaces.Where(other.Covers)];
         if (namespaces.Count == 0 && Namespaces.Count > 0) return None;
         var shared = _toolsAndPools.Where(other.Includes).Union(other._toolsAndPools.Where(Includes));
-        return new Grants(Role < other.Role ? Role : other.Role, namespaces, Actions & other.Actions, [.. shared]);
+        return new Grants(Role < other.Role ? Role : other.Role, namespaces, Actions & other.Actions, [.. shared])
+        {
+            MayReveal = MayReveal && other.MayReveal,
+        };
     }
+
+    /// <summary>Returns these grants as the rights of a user of <c>MapSwim</c>, which reveal values only if they say so.</summary>
+    internal Grants ForPerson() => new(Role, Namespaces, Actions, _toolsAndPools) { MayReveal = Actions.HasFlag(ActionGrants.Reveal) };
 
     private static ActionGrants ActionsOf(Role role) => role switch
     {

@@ -73,7 +73,7 @@ internal sealed class ApiMethod(ApiService service, string name, Role role, Http
         await call.ConfigureAwait(false);
         _resultProperty ??= _method!.ReturnType.GetProperty(nameof(Task<>.Result))!;
         var response = (IMessage)_resultProperty.GetValue(call)!;
-        return ResponseMasker.IsRequested(context)
+        return ResponseMasker.Applies(context)
             ? await new ResponseMasker(node, context).MaskAsync(request, response).ConfigureAwait(false)
             : response;
     }
@@ -81,7 +81,7 @@ internal sealed class ApiMethod(ApiService service, string name, Role role, Http
     /// <summary>Calls a service method that streams its response.</summary>
     public Task StreamAsync<T>(IApiNode node, IMessage request, IServerStreamWriter<T> responses, ServerCallContext context)
     {
-        if (ResponseMasker.IsRequested(context)) responses = new ResponseMasker(node, context).Wrap(request, responses);
+        if (ResponseMasker.Applies(context)) responses = new ResponseMasker(node, context).Wrap(request, responses);
         return Invoke(node, [request, responses, context]);
     }
 

@@ -16,8 +16,9 @@ namespace Swim.Node.Embedding;
 /// </summary>
 internal sealed partial class UserRights
 {
-    // Enqueueing runs any handler with any arguments, so a policy alone never allows it.
-    private static readonly Grants OfOperators = Grants.Of("admin no-enqueue"), OfReaders = Grants.Of("read");
+    // Enqueueing runs any handler with any arguments, so a policy alone never allows it. Nor does it reveal sensitive values.
+    private static readonly Grants OfOperators = Grants.Of("admin no-enqueue").ForPerson(), OfReaders = Grants.Of("read");
+    private static readonly Grants OfAnyone = Grants.Of("admin reveal");
 
     // OpenID Connect leaves Identity.Name null by default. The framework's handlers may rename the standard claims.
     private static readonly string[] NameClaims =
@@ -49,7 +50,7 @@ internal sealed partial class UserRights
         {
             { Callback: { } callback } => Invoke(callback, http),
             { ChangePolicy: { } policy } => await SatisfiesAsync(http, policy).ConfigureAwait(false) ? OfOperators : OfReaders,
-            _ => AccessCheck.AllowsAnonymous(endpoint) ? Grants.All : OfOperators,
+            _ => AccessCheck.AllowsAnonymous(endpoint) ? OfAnyone : OfOperators,
         };
         return new ApplicationUser(NameOf(http.User), rights);
     }

@@ -20,5 +20,6 @@ internal static class GrpcSetup
             grpc.Interceptors.Add<TrailerLimit>();
         }).AddServiceOptions<PeerService>(static grpc => grpc.MaxReceiveMessageSize = PeerMessageBytesMax)
             .AddServiceOptions<WorkflowsService>(static grpc => grpc.Interceptors.Add<MaskingInterceptor>())
+            .AddServiceOptions<SchedulesService>(static grpc => grpc.Interceptors.Add<MaskingInterceptor>())
             .AddServiceOptions<WorkersService>(static grpc => grpc.MaxReceiveMessageSize = WorkersService.MessageBytesMax);
 }

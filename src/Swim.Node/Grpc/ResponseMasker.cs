@@ -1,47 +1,83 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using System.Text;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Swim.Core.Contract;
 using Swim.Core.Workflows;
+using Swim.Node.Calls;
 using Swim.Node.Http;
+using Swim.Node.Security.Access;
 using Swim.Node.Serving;
 using Swim.V1;
 
 namespace Swim.Node.Grpc;
 
 /// <summary>
-/// Masks the sensitive values in a response about one workflow, if the caller displays it to a person. Programs get the real values.
+/// Masks the sensitive values in a response, if the caller asks for that or lacks the grant to reveal them.
 /// </summary>
 /// <remarks>
 /// The sensitive paths are read after the response was built. A decision stores its paths together with its values, so the paths then cover
-/// everything in the response. If they can't be read, the call fails.
+/// everything in the response. If they can't be read, the call fails. A response of a method that this class doesn't know loses all values
+/// in its JSON.
 /// </remarks>
 internal sealed class ResponseMasker(IApiNode node, ServerCallContext context)
 {
-    private static readonly string[] TextFields = ["message", "text", "summary", "stdout", "stderr", "output_error", "blocked_message"];
+    private static readonly ConcurrentDictionary<MessageDescriptor, bool> HasJsonByType = new();
 
-    /// <summary>Returns true for a call from the dashboard or the CLI.</summary>
-    public static bool IsRequested(ServerCallContext context) =>
-        (context is HttpCall call ? call.Http : context.GetHttpContext()).Request.Headers.ContainsKey(SensitivePaths.MaskingHeader);
+    /// <summary>Returns true for a call from the dashboard or the CLI, and for a caller that may not get sensitive values.</summary>
+    public static bool Applies(ServerCallContext context) => ApiCall.Of(context) is { Grants.MayReveal: false }
+        || (context is not DirectContext && (context is HttpCall call ? call.Http : context.GetHttpContext())
+            .Request.Headers.ContainsKey(SensitivePaths.MaskingHeader));
+
+    /// <summary>Returns true if a message can contain JSON at any depth.</summary>
+    public static bool HasJson(MessageDescriptor type) => HasJsonByType.GetOrAdd(type, static root => HasJson(root, []));
+
+    /// <summary>Masks a message in place. Fields are chosen by name, so that a new one is masked without a change here.</summary>
+    public static void Hide(IMessage message, SensitiveMask mask)
+    {
+        foreach (var field in message.Descriptor.Fields.InFieldNumberOrder())
+        {
+            switch (field.Accessor.GetValue(message))
+            {
+                case string { Length: > 0 } text when Hide(field, text, mask) is var hidden && hidden != text:
+                    field.Accessor.SetValue(message, hidden);
+                    if (IsJson(field)) message.Descriptor.FindFieldByName("masked")?.Accessor.SetValue(message, true);
+                    break;
+                case IMessage inner:
+                    Hide(inner, mask);
+                    break;
+                case IList items:
+                    foreach (var item in items.OfType<IMessage>()) Hide(item, mask);
+                    break;
+            }
+        }
+    }
 
     /// <summary>Returns the response itself, or a masked copy if the workflow has sensitive values.</summary>
     public async Task<T> MaskAsync<T>(IMessage request, T response)
     {
-        if (SubjectOf(request, response) is not var (@namespace, id, task)) return response;
-        if (await FindMaskAsync(@namespace, id, task).ConfigureAwait(false) is not { } mask) return response;
+        var original = (IMessage)response!;
+        if (await FindMaskAsync(request, original).ConfigureAwait(false) is not { } mask) return response;
 
         // A watch keeps the messages that it has sent, to compare them with later ones.
-        var original = (IMessage)response!;
         var copy = original.Descriptor.Parser.ParseFrom(original.ToByteArray());
         Hide(copy, mask);
         return (T)copy;
     }
 
+    /// <summary>Rejects a call for data that can't be masked, if the workflow has marks and the caller may not reveal them.</summary>
+    public async System.Threading.Tasks.Task RequireRevealAsync(string @namespace, string id)
+    {
+        if (ApiCall.Of(context) is not { Grants.MayReveal: false } call) return;
+        if (await FindMaskAsync(@namespace, id, "").ConfigureAwait(false) is not null)
+            throw call.Deny(call.MissingPermission("the action reveal, because the run has sensitive values"));
+    }
+
     /// <summary>Returns a stream that masks the events of a watch.</summary>
     public IServerStreamWriter<T> Wrap<T>(IMessage request, IServerStreamWriter<T> responses) =>
-        request is WatchWorkflowRequest watch ? new MaskingWriter<T>(this, watch.Clone(), responses) : responses;
+        new MaskingWriter<T>(this, request is WatchWorkflowRequest watch ? watch.Clone() : request, responses);
 
     private static (string Namespace, string Id, string Task)? SubjectOf(IMessage request, object? response) => (request, response) switch
     {
@@ -59,33 +95,43 @@ internal sealed class ResponseMasker(IApiNode node, ServerCallContext context)
         _ => null,
     };
 
-    // Fields are chosen by name, so that a new field with JSON is masked without a change here.
-    private static void Hide(IMessage message, SensitiveMask mask)
-    {
-        foreach (var field in message.Descriptor.Fields.InFieldNumberOrder())
-        {
-            switch (field.Accessor.GetValue(message))
-            {
-                case string { Length: > 0 } text:
-                    field.Accessor.SetValue(message, Hide(field, text, mask));
-                    break;
-                case IMessage inner:
-                    Hide(inner, mask);
-                    break;
-                case IList items:
-                    foreach (var item in items.OfType<IMessage>()) Hide(item, mask);
-                    break;
-            }
-        }
-    }
+    private static bool IsJson(FieldDescriptor field) => field.Name.EndsWith("json", StringComparison.Ordinal);
 
+    private static bool HasJson(MessageDescriptor type, HashSet<MessageDescriptor> seen) => seen.Add(type) && type.Fields
+        .InFieldNumberOrder().Any(field => IsJson(field) || (field.FieldType == FieldType.Message && HasJson(field.MessageType, seen)));
+
+    // The descriptions in a history or an explanation quote only text that is masked already, so they needn't be withheld.
     private static string Hide(FieldDescriptor field, string text, SensitiveMask mask) => field.Name switch
     {
         "document_json" => Encoding.UTF8.GetString(mask.HideInDocument(Encoding.UTF8.GetBytes(text))),
-        _ when field.Name.EndsWith("json", StringComparison.Ordinal) =>
-            Encoding.UTF8.GetString(mask.HideInJson(Encoding.UTF8.GetBytes(text))),
-        _ => TextFields.Contains(field.Name) ? mask.HideInText(text) : text,
+        _ when IsJson(field) => Encoding.UTF8.GetString(mask.HideInJson(Encoding.UTF8.GetBytes(text))),
+        "message" or "stdout" or "stderr" or "output_error" or "blocked_message" => mask.HideInText(text),
+        "text" when field.ContainingType == TaskLogEntry.Descriptor => mask.HideInText(text),
+        "text" or "summary" or "input_summary" => mask.HideCopies(text),
+        _ => text,
     };
+
+    private async Task<SensitiveMask?> FindMaskAsync(IMessage request, IMessage response)
+    {
+        // The status may be that of a later run, which can have more marks.
+        if (request is GetWorkflowStatusRequest { FollowChain: true } status)
+        {
+            var get = new GetWorkflowRequest { Namespace = status.Namespace, WorkflowId = status.WorkflowId, FollowChain = true };
+            (request, get.PageSize) = (get, 1);
+            response = await new WorkflowsService(node).GetWorkflow(get, context).ConfigureAwait(false);
+        }
+
+        if (SubjectOf(request, response) is var (@namespace, id, task))
+            return await FindMaskAsync(@namespace, id, task).ConfigureAwait(false);
+        return response switch
+        {
+            // These have no values, or their services protect them.
+            SubmitWorkflowResponse { Ended: null } or SignalWorkflowResponse { Reply: null } or Schedule or ListSchedulesResponse => null,
+            GetJournalResponse => null,
+            SubmitWorkflowsResponse batch when batch.Answers.All(static answer => answer.Submitted?.Ended is null) => null,
+            _ => HasJson(response.Descriptor) ? SensitiveMask.Everything : null,
+        };
+    }
 
     private async Task<SensitiveMask?> FindMaskAsync(string @namespace, string id, string task)
     {
@@ -94,7 +140,7 @@ internal sealed class ResponseMasker(IApiNode node, ServerCallContext context)
         return SensitiveMask.Of(JobMapping.HeadersOf(shown.Headers).GetValueOrDefault(SensitivePaths.Header, ""), shown.Input.Span);
     }
 
-    private sealed class MaskingWriter<T>(ResponseMasker masker, WatchWorkflowRequest watch, IServerStreamWriter<T> responses)
+    private sealed class MaskingWriter<T>(ResponseMasker masker, IMessage request, IServerStreamWriter<T> responses)
         : IServerStreamWriter<T>
     {
         public WriteOptions? WriteOptions
@@ -103,11 +149,15 @@ internal sealed class ResponseMasker(IApiNode node, ServerCallContext context)
             set => responses.WriteOptions = value;
         }
 
+        public System.Threading.Tasks.Task WriteAsync(T message, CancellationToken cancellationToken) =>
+            WriteAsync(message).WaitAsync(cancellationToken);
+
         public async System.Threading.Tasks.Task WriteAsync(T message)
         {
             // The next run of a chain starts with a snapshot.
-            if (message is WatchWorkflowResponse { Snapshot.WorkflowId: [_, ..] id }) watch.WorkflowId = id;
-            await responses.WriteAsync(await masker.MaskAsync(watch, message).ConfigureAwait(false)).ConfigureAwait(false);
+            if (request is WatchWorkflowRequest watch && message is WatchWorkflowResponse { Snapshot.WorkflowId: [_, ..] id })
+                watch.WorkflowId = id;
+            await responses.WriteAsync(await masker.MaskAsync(request, message).ConfigureAwait(false)).ConfigureAwait(false);
         }
     }
 }

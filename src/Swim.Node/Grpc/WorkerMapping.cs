@@ -116,6 +116,7 @@ internal static class WorkerMapping
         {
             Schema = task.InputSchemaJson,
             Version = task.Version,
+            Sensitive = task.Sensitive,
             Limits = task.Limits is { } limits ? FromProto(limits, $"{TokenOf(pool.Name)}:{task.Name}") : null,
         })])
         {

@@ -67,6 +67,7 @@ internal sealed class StateLoop : IDisposable
     private volatile IReadOnlySet<NodeId> _flapping = new SortedSet<NodeId>();
     private volatile PoolDirectory _pools = PoolDirectory.Empty;
     private volatile IReadOnlySet<ulong> _revoked = new SortedSet<ulong>();
+    private volatile DeclaredMarks _marks = DeclaredMarks.Empty;
     private volatile IReadOnlyList<Removal> _removals = [];
     private volatile IReadOnlyList<PoolPause> _poolPauses = [];
     private volatile string? _unsettledReason;
@@ -179,6 +180,9 @@ internal sealed class StateLoop : IDisposable
 
     /// <summary>The IDs of revoked tokens, which are available from startup. Any thread can read this.</summary>
     public IReadOnlySet<ulong> RevokedTokens => _revoked;
+
+    /// <summary>The sensitive paths that workers have declared. Any thread can read this.</summary>
+    public DeclaredMarks Marks => _marks;
 
     /// <summary>The members that have been removed. Any thread can read this.</summary>
     public IReadOnlyList<Removal> Removals => _removals;
@@ -580,6 +584,7 @@ internal sealed class StateLoop : IDisposable
         _unsettledReason = _replica.WhyUnsettled;
         _awaitsPartner = _replica.AwaitsPartner;
         _revoked = _replica.RevokedTokens;
+        _marks = _replica.Marks;
         // This is checked after every turn, because a timer can change the ring too.
         if (_replica.RingFingerprint != _ringFingerprint) _metrics.Membership.RingChanged();
         _ringFingerprint = _replica.RingFingerprint;

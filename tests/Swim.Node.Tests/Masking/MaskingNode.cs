@@ -35,10 +35,8 @@ internal sealed partial class MaskingNode : IAsyncDisposable, ILoggerProvider, I
     public static async Task<MaskingNode> StartAsync(Action<SwimBuilder> add)
     {
         var node = new MaskingNode();
-        var options = new NodeOptions { DataDirectory = node._directory.FullName, GrpcPort = 0, HttpPort = 0, UdpPort = 0 };
         node._loggers = LoggerFactory.Create(logging => logging.SetMinimumLevel(LogLevel.Debug).AddProvider(node));
-        node._host = await NodeHost.StartAsync(options with { HistoryAfterMib = 0 }, node._loggers, default);
-        node._http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{node._host.HttpPort}"), Timeout = Timeout };
+        await node.StartHostAsync();
         await node.DeployAsync(add);
         return node;
     }
@@ -58,6 +56,23 @@ internal sealed partial class MaskingNode : IAsyncDisposable, ILoggerProvider, I
         add(builder.Services.AddSwimWorker(Server));
         _worker = builder.Build();
         await _worker.StartAsync();
+    }
+
+    /// <summary>Stops the worker, and restarts the node without it.</summary>
+    public async Task RestartAsync()
+    {
+        await StopWorkerAsync();
+        await _host.StopAsync();
+        _http.Dispose();
+        await StartHostAsync();
+    }
+
+    /// <summary>Returns the body of an HTTP response that asks for masking, whatever its status is.</summary>
+    public async Task<string> GetAsync(string path)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, path) { Headers = { { "swim-mask", "1" } } };
+        using var response = await _http.SendAsync(request);
+        return await response.Content.ReadAsStringAsync();
     }
 
     public async Task<bool> HasArchivedAsync(int runs) =>
@@ -92,6 +107,8 @@ internal sealed partial class MaskingNode : IAsyncDisposable, ILoggerProvider, I
         }
 
         Assert.Contains(addresses, static address => address.Contains("tab=input"));
+        foreach (var path in (string[])["/v1/overview", "/v1/cluster/reports", "/?view=workers", "/metrics"])
+            shown.AppendLine(await GetAsync(path));
         return shown.AppendLine(Logs).ToString();
     }
 
@@ -123,10 +140,18 @@ internal sealed partial class MaskingNode : IAsyncDisposable, ILoggerProvider, I
     [GeneratedRegex("href=\"[^\"?]*(\\?[^\"#]*run=[^\"#]*)")]
     private static partial Regex RunLink();
 
+    private async Task StartHostAsync()
+    {
+        var options = new NodeOptions { DataDirectory = _directory.FullName, GrpcPort = 0, HttpPort = 0, UdpPort = 0 };
+        _host = await NodeHost.StartAsync(options with { HistoryAfterMib = 0 }, _loggers, default);
+        _http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{_host.HttpPort}"), Timeout = Timeout };
+    }
+
     private async Task StopWorkerAsync()
     {
         if (_worker is null) return;
         await _worker.StopAsync();
         _worker.Dispose();
+        _worker = null;
     }
 }

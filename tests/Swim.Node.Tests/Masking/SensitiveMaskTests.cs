@@ -40,6 +40,7 @@ public sealed class SensitiveMaskTests
     [InlineData("p", """{"m":{"key1" :1,"key2":2},"p":["key1","key2"]}""", """{"m":{"***":1,"*** (2)":2},"p":"***"}""")]
     [InlineData("swim", """{"swim":"swim","swim-value":1}""", """{"swim":"***","swim-value":1}""")]
     [InlineData("a[0];b", """{"a[0];b":1,"c":2}""", """{"a[0];b":"***","c":2}""")]
+    [InlineData("reset_token", """{"resetToken":1,"reset-token":2,"token":3}""", """{"resetToken":"***","reset-token":"***","token":3}""")]
     [InlineData("x", "17", "17")]
     [InlineData("x", "", "")]
     public void Marked_members_and_copies_of_their_values_are_replaced(string paths, string json, string expected) =>
@@ -88,7 +89,7 @@ public sealed class SensitiveMaskTests
 
         for (var round = 0; round < 5_000; round++)
         {
-            var hidden = mask.HideInText(string.Concat(random.GetItems(parts, 8)));
+            var hidden = mask.HideCopies(string.Concat(random.GetItems(parts, 8)));
             Assert.DoesNotContain(parts[^1], hidden, StringComparison.Ordinal);
             Assert.DoesNotContain(Rune.ReplacementChar, hidden.EnumerateRunes());
         }
@@ -132,6 +133,41 @@ public sealed class SensitiveMaskTests
         var mask = SensitiveMask.Of("key", """{"key":["same-header-of-tokens.first-and-longer","same-header-of-tokens.second"]}"""u8)!;
 
         Assert.Equal("Bad ***, ***…", mask.HideInText("Bad same-header-of-tokens.second, same-header-of-tokens.sec…"));
+    }
+
+    [Theory]
+    [InlineData("8f3k-2m9x", "8F3K-2M9X is wrong.", "*** is wrong.")]
+    [InlineData("737", "The card has expired.", "The card has expired.")]
+    [InlineData("737", "Bad code 737", null)]
+    [InlineData("a'b\"c d", @"KeyError: 'a\'b""c\xa0d'", null)]
+    [InlineData("k3y+v4l", "k3y&#x2B;v4l", null)]
+    [InlineData("пароль", @"\xd0\xbf", null)]
+    [InlineData("q7w8e9r0t1y2u3i4", "Got 'q7w...t1y2u3i4'", null)]
+    [InlineData("q7w8e9r0", "Got q7w8e", null)]
+    [InlineData("q7w8e9r0", "e9r0 is wrong", null)]
+    public void Text_is_withheld_if_a_value_may_remain_in_it(string value, string text, string? expected) => Assert.Equal(
+        expected ?? SensitiveRemnants.Withheld,
+        SensitiveMask.Of("p", JsonSerializer.SerializeToUtf8Bytes(new { p = value }))!.HideInText(text));
+
+    [Theory, InlineData(257, 5), InlineData(1, 8_193)]
+    public void All_text_is_withheld_if_the_values_are_too_many_or_too_large(int count, int length)
+    {
+        var json = JsonSerializer.SerializeToUtf8Bytes(new { p = Enumerable.Range(0, count).Select(one => $"{one}".PadLeft(length, 'x')) });
+
+        Assert.Equal(SensitiveRemnants.Withheld, SensitiveMask.Of("p", json)!.HideInText("Failed."));
+    }
+
+    [Theory]
+    [InlineData("token", """{"token":"Bearer $INPUT.user.code"}""", "USER.CODE,token")]
+    [InlineData("token", """{"token":{"a":["${{ $OUTPUT[login].keys[0].value }}"]}}""", "KEYS.VALUE,token")]
+    [InlineData("token", """{"token":"$OUTPUT[login]"}""", "*,token")]
+    [InlineData("token", """{"token":"$INPUT.token","other":"$INPUT.other"}""", "token")]
+    [InlineData("card.number", """{"card":"$ITEM.payment"}""", "PAYMENT.NUMBER,card.number")]
+    public void A_value_that_a_document_passes_to_a_marked_argument_is_marked(string declared, string arguments, string expected)
+    {
+        var document = Encoding.UTF8.GetBytes($$"""{"tasks":[{"arguments":{{arguments}},"id":"t","tool":"a:b"}]}""");
+
+        Assert.Equal(expected, DocumentMarks.PathsOf(document, tool => tool == "a:b" ? declared : ""));
     }
 
     [Fact]

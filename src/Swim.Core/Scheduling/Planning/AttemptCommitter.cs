@@ -27,6 +27,7 @@ internal sealed class AttemptCommitter(
         if (attempt.Task >= definition.Tasks.Count) return true;
         using var scope = cells.BeginWorkScope();
         var task = definition.Tasks[attempt.Task];
+        ended = AttemptMasks.Hide(cells, ended);
         if (!task.IsReplayed && ended.Outcome.Kind == AttemptOutcomeKind.Succeeded && DecisionAnswer.IsEncodedIn(ended.Outcome.Output))
             ended = ended with { Outcome = AsFailure(ended.Outcome, UnexpectedDecision) };
 

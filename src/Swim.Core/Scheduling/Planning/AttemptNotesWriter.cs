@@ -24,7 +24,10 @@ internal sealed class AttemptNotesWriter(TurnContext turn, CellStore store, RunW
         if (store.Find(notes.Attempt.Workflow) is not { Definition: { } definition } cells) return;
         if (notes.Attempt.Task >= definition.Tasks.Count) return;
         var version = TrySaveCheckpoint(cells, notes, IsCurrentExecutor(cells, executor, notes)) ? notes.Version : 0;
-        var isStored = TryWriteLog(cells, notes, FailuresOnlyBytes);
+
+        // The executor keeps a log that isn't stored, and sends it with the outcome.
+        var isStored = !AttemptMasks.MayLogResult(cells, notes.Attempt)
+            && TryWriteLog(cells, AttemptMasks.Hide(cells, notes), FailuresOnlyBytes);
         var next = notes.First + (isStored ? notes.Entries.Count : 0);
         turn.Send(executor, new AttemptNotesAck(notes.Attempt, notes.Source, next, version, !isStored));
     }
@@ -32,6 +35,7 @@ internal sealed class AttemptNotesWriter(TurnContext turn, CellStore store, RunW
     /// <summary>Stores the notes that arrive with an attempt's outcome.</summary>
     public void OnEnded(WorkflowCells cells, NodeId executor, AttemptEnded ended)
     {
+        if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded && cells.LogBytes > 0) HideResultInLogs(cells, ended);
         if (ended.Notes is not { } notes) return;
         TrySaveCheckpoint(cells, notes, ended.IsFromWorker || IsCurrentExecutor(cells, executor, notes));
         TryWriteLog(cells, notes, ended.Outcome.Kind == AttemptOutcomeKind.Succeeded ? FailuresOnlyBytes : WorkflowLogBytesMax);
@@ -39,6 +43,17 @@ internal sealed class AttemptNotesWriter(TurnContext turn, CellStore store, RunW
 
     private static bool IsCurrentExecutor(WorkflowCells cells, NodeId executor, AttemptNotes notes) =>
         cells.StatusOf(notes.Attempt.Task)?.Detail.Executor == executor;
+
+    // Pages that were stored before the result may contain its sensitive values. All pages are rewritten, which keeps them in order.
+    private void HideResultInLogs(WorkflowCells cells, AttemptEnded ended)
+    {
+        var stored = cells.OfTask(CellKind.LogPage, ended.Attempt.Task).OrderBy(static cell => cell.Timestamp).ToList();
+        if (stored.Count == 0 || AttemptMasks.OfResult(cells, ended.Outcome.Output) is not { } mask) return;
+        var hidden = stored.Select(LogPage.Of).Select(page => (page with { Entries = AttemptMasks.Hide(mask, page.Entries) }).Encode());
+        var pages = stored.Zip(hidden, static (cell, payload) => (Cell: cell, Payload: payload)).ToList();
+        if (pages.TrueForAll(static page => page.Cell.Payload.Span.SequenceEqual(page.Payload))) return;
+        foreach (var (key, payload) in pages.ConvertAll(static page => (page.Cell.Key, page.Payload))) writes.Write(key, payload);
+    }
 
     private bool TryWriteLog(WorkflowCells cells, AttemptNotes notes, int bytesMax)
     {

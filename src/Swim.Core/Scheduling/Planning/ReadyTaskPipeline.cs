@@ -166,6 +166,7 @@ internal sealed class ReadyTaskPipeline
                 LimitHandover.OnMessage(from, message);
                 break;
             case WorkerCatalog catalog:
+                foreach (var marks in catalog.Groups.SelectMany(static group => group.Marks)) _store.System.Marks.Learn(marks);
                 Offers.OnCatalog(from, catalog);
                 _turn.Send(from, new WorkerCatalogAck(_turn.Placement.Epoch, catalog.Epoch, catalog.Version));
                 break;

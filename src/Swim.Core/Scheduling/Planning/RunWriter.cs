@@ -13,6 +13,8 @@ namespace Swim.Core.Scheduling;
 /// </summary>
 internal sealed class RunWriter(TurnContext turn, CellStore store) : CellWriter(turn, store)
 {
+    private const int MarksPerTickMax = 256;
+
     public AcceptedWorkGate AcceptedWork => field ??= new(Turn, Store, Memory);
 
     /// <summary>True once every member can handle dropped attempts and rounds.</summary>
@@ -21,9 +23,23 @@ internal sealed class RunWriter(TurnContext turn, CellStore store) : CellWriter(
     /// <summary>True once every member knows <see cref="InheritedLabels"/>.</summary>
     public bool PassesLabels => Store.System.Level.IsActive(ClusterVersion.V7);
 
+    /// <summary>Stores the sensitive paths that workers have declared, if this node writes the system bucket.</summary>
+    public void WriteDeclaredMarks()
+    {
+        if (Store.System.Marks.Unstored is not { Count: > 0 } unstored) return;
+        if (!Store.System.Level.IsActive(ClusterVersion.V7) || !Turn.Placement.Acts(Buckets.System)) return;
+        foreach (var declaration in unstored.Take(MarksPerTickMax).ToList())
+            WriteSystem(DeclaredMarkTable.KeyOf(declaration), DeclaredMarkTable.Encode(declaration));
+    }
+
     /// <summary>Writes a task's status, and notifies the host.</summary>
     public Dot WriteStatus(WorkflowId workflow, int task, HlcTimestamp timestamp, TaskStatus status)
     {
+        // Swim's own errors can quote values too, as those of expressions do.
+        if (status is { State: TaskState.Failed, Detail.Failure: var failure } && Store.Find(workflow) is { } cells
+            && RunMasks.OfAllValues(cells) is { } mask)
+            status = status with { Detail = status.Detail with { Failure = failure with { Message = mask.HideInText(failure.Message) } } };
+
         // The caller reports a claim itself, because that notice includes how long the task waited.
         if (status is { State: not TaskState.Claimed, Detail: var detail })
             Turn.Outbox.Notify(

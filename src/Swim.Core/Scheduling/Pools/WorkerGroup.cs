@@ -1,3 +1,4 @@
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
@@ -41,6 +42,9 @@ internal sealed record WorkerGroup(long Number, string Pool, string[] Tools, str
 
     /// <summary>The declared limits, or null, for each entry in <see cref="Tools"/>. The list is empty if no handler has any.</summary>
     internal IReadOnlyList<HandlerLimits?> Limits { get; init; } = [];
+
+    /// <summary>The sensitive paths of the handlers that declare any.</summary>
+    internal IReadOnlyList<MarkDeclaration> Marks { get; init; } = [];
 
     /// <summary>Returns the JSON Schema of a tool's arguments, or an empty string if there is none.</summary>
     public string SchemaOf(string tool) => Schemas.ElementAtOrDefault(Array.BinarySearch(Tools, tool, StringComparer.Ordinal)) ?? "";
@@ -102,5 +106,9 @@ internal sealed record WorkerGroup(long Number, string Pool, string[] Tools, str
             static (ref from, group) => group with
             {
                 Limits = from.ReadList(static (ref one) => one.TryReadNil() ? null : HandlerLimits.Form.Read(ref one)),
-            });
+            })
+        .Then(
+            static group => group.Marks.Count > 0,
+            static (ref to, group) => to.WriteList(group.Marks, static (ref one, marks) => MarkDeclaration.Form.Write(ref one, marks)),
+            static (ref from, group) => group with { Marks = from.ReadList(MarkDeclaration.Form.Read) });
 }

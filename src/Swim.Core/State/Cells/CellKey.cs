@@ -333,6 +333,12 @@ internal enum CellKind : byte
     /// and 0 otherwise.
     /// </summary>
     Kept = 0x9A,
+
+    /// <summary>
+    /// A set element in the system bucket with sensitive paths that a worker has declared for a handler. The subkey is the hashes of the
+    /// handler's name and of the paths.
+    /// </summary>
+    HandlerMarks = 0x9B,
 }
 
 /// <summary>Specifies how two values of the same cell are merged.</summary>

@@ -30,6 +30,9 @@ internal sealed class StoreResources(
 
     public RemovalTracker Removals { get; } = new();
 
+    /// <summary>The sensitive paths that workers have declared, or null if the store's system bucket isn't in use.</summary>
+    public DeclaredMarkTable? Marks { get; set; }
+
     public PinnedPayloads PinnedPayloads => field ??= new(this);
 
     public IndexPageStore IndexPages => field ??= new(Memory, indexLimits ?? new IndexLimits(Shares.ArchiveIndexMax));

@@ -78,6 +78,12 @@ internal sealed record Limit(string Key, int Max, TimeSpan Period, OnLimit OnLim
     /// <summary>True if the limit adapts to failures, between 1 and <see cref="Max"/>.</summary>
     public bool IsAdaptive { get; init; }
 
+    /// <summary>What is displayed instead of a key that contains a sensitive value. It is empty for any other key.</summary>
+    public string MaskedKey { get; init; } = "";
+
+    /// <summary>The key as it is displayed.</summary>
+    public string ShownKey => MaskedKey.Length > 0 ? MaskedKey : Key;
+
     /// <summary>True for a rate limit, which counts the attempts that start.</summary>
     public bool IsRate => Period > TimeSpan.Zero;
 
@@ -86,7 +92,7 @@ internal sealed record Limit(string Key, int Max, TimeSpan Period, OnLimit OnLim
 
     /// <summary>Returns a description of the limit for messages.</summary>
     public string Describe() =>
-        IsRate ? $"the rate '{Key}' ({Rate})" : $"the concurrency key '{Key}' ({(IsAdaptive ? "adaptive, " : "")}max {Max})";
+        IsRate ? $"the rate '{ShownKey}' ({Rate})" : $"the concurrency key '{ShownKey}' ({(IsAdaptive ? "adaptive, " : "")}max {Max})";
 
     /// <summary>
     /// Parses a rate such as <c>100/min</c>, <c>5/10s</c> or <c>3 per hour</c>. Returns null if the text isn't a valid rate.

@@ -3,6 +3,7 @@ using Grpc.Core.Interceptors;
 using Microsoft.AspNetCore.Http;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Swim.Node.Calls;
 using Swim.Node.Security.Access;
 
@@ -47,6 +48,9 @@ internal sealed class UserForwarder(ApplicationUser user, HttpRequest request, R
     {
         yield return new(ForwardedCall.UserHeader, ForwardedCall.EncodeUser(user.Name));
         yield return new(ForwardedCall.RightsHeader, Uri.EscapeDataString(user.Rights.ToString()));
+
+        // A 0.7.0 node ignores the rights, but masks on request.
+        if (!user.Rights.MayReveal) yield return new(SensitivePaths.MaskingHeader, "1");
         if (reserved is not null && rule.Action == ActionGrants.Enqueue)
             yield return new(ForwardedCall.ReservedHeader, ForwardedCall.Encode(reserved));
         if (IsValidHeader(_traceParent)) yield return new("traceparent", _traceParent);

@@ -15,7 +15,7 @@ internal sealed record ApplicationUser(string Name, Grants Rights)
     /// <summary>Parses rights. If the text is invalid, returns null and sets <paramref name="error"/> to the reason.</summary>
     public static Grants? ParseRights(string text, out string error)
     {
-        var rights = Grants.Read(text, out error);
+        var rights = Grants.Read(text, out error)?.ForPerson();
         if (rights is null || Encoding.UTF8.GetByteCount(rights.ToString()) <= RightsBytesMax) return rights;
         error = $"they have more than {RightsBytesMax} bytes: use POOL:* to cover a whole pool.";
         return null;

@@ -29,7 +29,7 @@ internal static class ForwardedUser
         if (!headers.TryGetValue(ForwardedCall.RightsHeader, out var header)) return;
         var rights = ApplicationUser.ParseRights(Uri.UnescapeDataString(header.ToString()), out _) ?? Grants.None;
         var shared = call.Grants.Intersect(rights);
-        call.IsUserOfApplication = shared.ToString() != call.Grants.ToString();
+        call.IsUserOfApplication = shared.ToString() != call.Grants.ToString() || shared.MayReveal != call.Grants.MayReveal;
         call.Grants = shared;
     }
 }

@@ -1,3 +1,4 @@
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
@@ -96,12 +97,18 @@ internal sealed class SlotGroupTable
             Limits = handlers.Exists(static handler => handler.Limits is not null)
                 ? [.. handlers.Select(static handler => handler.Limits)]
                 : [],
+            Marks =
+            [
+                .. handlers.Where(static handler => handler.Sensitive.Count > 0)
+                    .Select(static handler => new MarkDeclaration(handler.Tool, SensitivePaths.Join(handler.Sensitive))),
+            ],
         };
     }
 
     private static string KeyOf(WorkerGroup kind) =>
         $"{string.Join(' ', kind.Tools)}/{string.Join(' ', kind.Capabilities)}/{kind.IsInProcess}{string.Join(' ', kind.Versions)}/"
-        + string.Join('\0', kind.Schemas.Concat(kind.Limits.Select(static limits => limits?.ToKey())));
+        + string.Join('\0', kind.Schemas.Concat(kind.Limits.Select(static limits => limits?.ToKey())))
+        + string.Concat(kind.Marks.Select(static marks => $"\0{marks.Tool} {marks.Paths}"));
 
     // A credit (a slot that is promised to a planner) names only a group. So a worker with a limit across its pools gets groups of its own,
     // in which every credit is known to count toward that limit. `onlyWorker` is then its ID, and otherwise empty.

@@ -24,6 +24,9 @@ internal sealed record HandlerOffer(string Tool, int Attempts = 0, TimeSpan Time
 
     /// <summary>The limits that the worker declares for the handler, or null.</summary>
     internal HandlerLimits? Limits { get; init; }
+
+    /// <summary>The entries that name the sensitive members of the handler's arguments and result.</summary>
+    internal IReadOnlyList<string> Sensitive { get; init; } = [];
 }
 
 /// <summary>The handlers that a worker has for one pool, and how many of that pool's tasks it runs at once.</summary>

@@ -33,7 +33,7 @@ internal sealed class ClaimRelocator(TurnContext turn, CellStore store, RunWrite
         if (claim.Executor == executor) claims.OnHeartbeat(attempt, claim);
         SendKeyNotice(cells, attempt, claim);
         if (hasMoved && claim.StopSent) claims.SendStop(attempt, claim);
-        return held.Progress is { } progress && UpdateProgress(run, attempt, progress);
+        return held.Progress is { } progress && UpdateProgress(run, attempt, AttemptMasks.Hide(cells, attempt, progress));
     }
 
     /// <summary>

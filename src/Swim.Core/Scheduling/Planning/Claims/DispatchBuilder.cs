@@ -45,8 +45,9 @@ internal static class DispatchBuilder
         var checkpoint = CheckpointOf(cells, task, attempt);
         var trace = TraceOf(cells);
 
-        // A step's worker must know that the run has sensitive values, even if only the method's journal says so.
-        var headers = cells.Lineage is null ? cells.Headers : StepHeaders.WithSensitive(cells.Headers, RunMasks.PathsOf(cells));
+        // A step's worker must know that the run has sensitive values, even if only a journal or another handler says so.
+        var isStep = cells.Lineage is not null || cells.Definition!.Kind == WorkflowKind.Graph;
+        var headers = isStep ? StepHeaders.WithSensitive(cells.Headers, RunMasks.PathsOf(cells)) : cells.Headers;
         return new WorkerTerms(slot.Group, task.Need.Capabilities, cells.Submission!.Namespace, trace, checkpoint?.Json ?? default)
         {
             Headers = passesLabels ? InheritedLabels.AddTo(headers, cells) : headers,

@@ -67,11 +67,13 @@ internal sealed partial class LimitOwner(TurnContext turn)
             where limit.Key.Namespace == @namespace && limit.Leases.Count > 0
             let configuredMax = limit.Leases.Values.First().Ask.Max
             let allowed = _adaptiveLimits.GetValueOrDefault(limit.Key)?.CappedAt(configuredMax) ?? configuredMax
-            select new LimitLook(limit.Key.Name, limit.Key.Period, allowed, UsageOf(limit), limit.Leases.Count - limit.Holders.Count);
+            let name = limit.Leases.Values.Select(static lease => lease.Ask.MaskedKey)
+                .FirstOrDefault(static masked => masked.Length > 0, limit.Key.Name)
+            select new LimitLook(name, limit.Key.Period, allowed, UsageOf(limit), limit.Leases.Count - limit.Holders.Count);
         return leased.Concat(
             from count in _starts.Counts
             where count.Key.Namespace == @namespace && _limits.GetValueOrDefault(count.Key) is not { Leases.Count: > 0 } && Owns(count.Key)
-            select new LimitLook(count.Key.Name, count.Key.Period, count.Max, count.Starts.Count, 0));
+            select new LimitLook(count.ShownKey ?? LimitText.WithoutValue(count.Key.Name), count.Key.Period, count.Max, count.Starts.Count, 0));
     }
 
     /// <summary>Ages the waiting requests, and removes the adaptive limits that have been idle.</summary>
@@ -146,6 +148,7 @@ internal sealed partial class LimitOwner(TurnContext turn)
             if (!_starts.Contains(request.Id) && !TryAddStart(from, request.Id, request.Max, request.Left) && Owns(request.Id.Key))
                 return false;
             if (FindLease(request.Id) is { } lease) Discard(lease);
+            RecordShownKey(request);
         }
         else if (!_starts.Contains(request.Id))
         {
@@ -156,6 +159,13 @@ internal sealed partial class LimitOwner(TurnContext turn)
         if (request.Step == PermitStep.Hold)
             _confirmedStarts.Add((from, new PermitAnswer(request.Id, PermitVerdict.Granted, sentTicks, "")));
         return true;
+    }
+
+    // A key stays masked for as long as it has starts, even if a run without marks uses it too.
+    private void RecordShownKey(PermitAsk request)
+    {
+        if (_starts.Find(request.Id.Key) is { } count)
+            count.ShownKey = request.MaskedKey.Length > 0 ? request.MaskedKey : count.ShownKey ?? count.Key.Name;
     }
 
     // Counts a start in the ledger instead of its permit. Returns false if the ledger has the start already, or is full.

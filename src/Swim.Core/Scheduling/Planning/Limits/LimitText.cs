@@ -12,6 +12,14 @@ internal static class LimitText
 
     public static string NameOf(PermitAsk request) => $"{request.Task} of workflow {request.Id.Attempt.Workflow}";
 
+    /// <summary>Returns what can be displayed of a key that may contain a sensitive value.</summary>
+    public static string WithoutValue(string key) => key.Split('/', 2) switch
+    {
+        [var name] when WorkerTool.Is(name) => name,
+        [var name, _] when WorkerTool.Is(name) => $"{name}/{SensitiveCopies.Placeholder}",
+        _ => SensitiveCopies.Placeholder,
+    };
+
     public static string HeldBy(IEnumerable<string> holders, int count) =>
         $"Held by {string.Join(", ", holders.Take(NamedMax))}{(count > NamedMax ? $" and {count - NamedMax} more" : "")}.";
 

@@ -71,6 +71,9 @@ internal sealed record PermitAsk(
 
     /// <summary>The attempt's outcome. It is set only in the release of an adaptive permit.</summary>
     public AttemptHealth End { get; init; }
+
+    /// <inheritdoc cref="Limit.MaskedKey"/>
+    public string MaskedKey { get; init; } = "";
 }
 
 /// <summary>The reply of a limit's owner to a request for a permit.</summary>

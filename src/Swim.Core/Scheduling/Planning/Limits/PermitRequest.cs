@@ -102,6 +102,7 @@ internal sealed class PermitRequest(WorkflowCells cells, ResolvedTaskOptions opt
         return new PermitAsk(id, PermitStep.Want, limit.Max, onLimit, Precedence, cells.Created.Value, options.Task.Id)
         {
             IsAdaptive = limit.IsAdaptive,
+            MaskedKey = limit.MaskedKey,
         };
     }
 

@@ -35,6 +35,8 @@ internal sealed class ResolvedTaskOptions
         Limits = declared is not null ? WithDeclared(declared)
             : NeedsNoResolution(task.Scheduling.Limits) ? task.Scheduling.Limits
             : [.. Sort(task.Scheduling.Limits.Select(Resolve))];
+        if (MayHaveValuesInKeys() && RunMasks.OfAllValues(cells) is { } mask) Limits = [.. Limits.Select(limit => Hide(limit, mask))];
+
         // Throttles come last. Otherwise, tasks that wait for a narrower limit would hold all permits of their pool.
         if (throttles.Length > 0) Limits = [.. Limits.Where(limit => !throttles.Any(throttle => throttle.Key == limit.Key)), .. throttles];
         var breaker = declared?.ReplacesRulesOf(task) == true ? declared.Breaker : task.Scheduling.Breaker ?? declared?.Breaker;
@@ -79,6 +81,34 @@ internal sealed class ResolvedTaskOptions
         limits.OrderBy(static limit => limit.Period).ThenBy(static limit => limit.Key, StringComparer.Ordinal)
             .ThenBy(static limit => limit.Max).DistinctBy(static limit => (limit.Key, limit.Period));
 
+    // Only the display changes, so the limit stays the same for all planners, whichever marks they know. The name of a handler or a group
+    // remains visible.
+    private static Limit Hide(Limit limit, SensitiveMask mask)
+    {
+        var parts = limit.Key.Split('/', 2);
+        var hasName = parts.Length == 2 && WorkerTool.Is(parts[0])
+            && mask.HideCopies(limit.Key).StartsWith(parts[0], StringComparison.Ordinal);
+        var (prefix, value) = hasName ? ($"{parts[0]}/", parts[1]) : ("", limit.Key);
+        var hidden = mask.HideInText(value);
+        if (hidden == value) return limit;
+        return limit with { MaskedKey = prefix + (hidden == SensitiveRemnants.Withheld ? SensitiveCopies.Placeholder : hidden) };
+    }
+
+    private bool MayHaveValuesInKeys()
+    {
+        for (var index = 0; index < Limits.Count; index++)
+        {
+            if (Limits[index].Key.Contains('/', StringComparison.Ordinal)) return true;
+        }
+
+        return Task.Scheduling.Limits.Count > 0 && Task.Scheduling.Limits.Any(static limit => ValueTemplate.IsIn(limit.Key));
+    }
+
+    // A category appears in metrics and logs, and operators close a breaker by it. The short hash keeps most sensitive categories apart.
+    private string HideCategory(string category) => RunMasks.OfAllValues(_cells) is { } mask && mask.HideInText(category) != category
+        ? $"{SensitiveCopies.Placeholder}{(byte)HashInNamespace(category):x2}"
+        : category;
+
     // A declared limit lowers the maximum of the task's own limit with the same key, and leaves its other settings as they are.
     private Limit[] WithDeclared(DeclaredLimits declared)
     {
@@ -122,6 +152,7 @@ internal sealed class ResolvedTaskOptions
     // The default category is the host of an HTTP request, or else the tool's prefix, such as its pool.
     private string CategoryOf(BreakerRule rule)
     {
+        if (ValueTemplate.IsIn(rule.Category)) return HideCategory(Resolve(rule.Category));
         if (rule.Category.Length > 0) return Resolve(rule.Category);
         var url = Task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost ? ValueTemplate.TextOf(Task.Arguments["url"]) : "";
         // A host that is computed at run time isn't resolved, because it may be a secret.

@@ -49,7 +49,11 @@ internal static class SchedulingCodec
         .Then(
             static ask => ask.End != AttemptHealth.Unknown,
             static (ref to, ask) => to.Write((byte)ask.End),
-            static (ref from, ask) => ask with { End = (AttemptHealth)from.ReadCount((long)AttemptHealth.Bad) });
+            static (ref from, ask) => ask with { End = (AttemptHealth)from.ReadCount((long)AttemptHealth.Bad) })
+        .Then(
+            static ask => ask.MaskedKey.Length > 0,
+            static (ref to, ask) => to.Write(ask.MaskedKey),
+            static (ref from, ask) => ask with { MaskedKey = ReadName(ref from) });
 
     private static readonly WireForm<PermitAnswer> AnswerForm = new(
         8,

@@ -23,6 +23,9 @@ internal sealed class SystemBucket(CellStore store)
     /// <summary>The separate clusters from which this cluster was formed.</summary>
     public ClusterOriginTracker Origins { get; } = new(store);
 
+    /// <summary>The sensitive paths that workers have declared.</summary>
+    public DeclaredMarkTable Marks { get; } = store.Resources.Marks = new(store);
+
     /// <summary>The IDs of the revoked tokens. A returned set is never modified.</summary>
     public IReadOnlySet<ulong> RevokedTokens => _revokedTokens.Read(store);
 

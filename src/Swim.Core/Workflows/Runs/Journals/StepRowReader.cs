@@ -27,7 +27,9 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
 
     public StepRow Read(Step step)
     {
-        _mask = step.HasEvent && StepHeaders.OfSignal(run, step) is { IsEmpty: false } headers ? RunMasks.Of(run, headers) : _runMask;
+        var headers = step.HasEvent ? StepHeaders.OfSignal(run, step) : default;
+        var declared = RunMasks.DeclaredFor(run, step.Name);
+        _mask = headers.IsEmpty && declared.Length == 0 ? _runMask : RunMasks.Of(run, headers, declared);
         var row = step.Child is { } id
             ? OfCall(step, run.Child(id))
             : step.IsMessage ? OfMessage(step)

@@ -69,6 +69,9 @@ internal sealed class RateCount(LimitKey key)
     /// <summary>The limit's maximum at the latest start. It is only displayed, because each request brings its own maximum.</summary>
     public int Max { get; set; }
 
+    /// <summary>The key as it is displayed, or null if the starts come from a file or another node, which don't say that.</summary>
+    public string? ShownKey { get; set; }
+
     public Dictionary<(AttemptId Attempt, ulong Ticket), RateStart> Starts { get; } = [];
 
     /// <summary>The node that this node last chose to have a copy of the starts, or null until it has chosen.</summary>
