@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Swim.Client.Enqueueing;
 using Swim.Client.Syntax;
+using Swim.Client.Values;
 using Swim.Client.Workflows;
 using Swim.V1;
 
@@ -37,6 +38,7 @@ internal sealed class SignalTarget(SwimClient client, string @namespace, Func<Ca
     public async Task<TReply> AskAsync<TReply>(string name, SignalPayload payload, AskOptions options, CancellationToken cancel)
     {
         var reply = (await SendAsync(name, payload, options, waitsForReply: true, cancel).ConfigureAwait(false)).Reply;
+        MaskedValues.ThrowIf(reply.Masked);
         return reply.Error is { } error
             ? throw new SwimRequestException(error.Code, error.Message)
             : client.Json.ForHandlers.Read<TReply>(reply.Json)!;

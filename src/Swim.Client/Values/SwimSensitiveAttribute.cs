@@ -7,7 +7,7 @@ namespace Swim.Client;
 /// payload. Your code still receives the real value.
 /// </para>
 /// <para>
-/// The value is still stored unencrypted, and the API returns it to anyone who may read the job. See docs/guide/sensitive-data.md.
+/// The value is still stored unencrypted, and the API returns it to callers who may reveal it. See docs/guide/sensitive-data.md.
 /// </para>
 /// </remarks>
 /// <example>

@@ -147,6 +147,9 @@ internal sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply
     /// <summary>The input that belongs to <see cref="Definition"/>.</summary>
     internal ReadOnlyMemory<byte> Input { get; init; }
 
+    /// <summary>The sensitive paths of <see cref="Definition"/> and <see cref="Input"/>.</summary>
+    internal string Sensitive { get; init; } = "";
+
     internal static WireForm<ScheduleShown> Form => new WireForm<ScheduleShown>(
         2,
         static (ref to, reply) =>
@@ -166,7 +169,11 @@ internal sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply
         .Then(
             static reply => !reply.Input.IsEmpty,
             static (ref to, reply) => to.Write(reply.Input.Span),
-            static (ref from, reply) => reply with { Input = from.ReadBinary(ScheduleCommand.DocumentBytesMax) });
+            static (ref from, reply) => reply with { Input = from.ReadBinary(ScheduleCommand.DocumentBytesMax) })
+        .Then(
+            static reply => reply.Sensitive.Length > 0,
+            static (ref to, reply) => to.Write(reply.Sensitive),
+            static (ref from, reply) => reply with { Sensitive = from.ReadText() });
 }
 
 /// <summary>

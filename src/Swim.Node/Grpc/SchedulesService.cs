@@ -179,6 +179,8 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         schedule.Replicated = reply.Acked >= Core.Contract.AckLevel.K;
         schedule.DocumentJson = Encoding.UTF8.GetString(reply.Definition.Span);
         schedule.InputJson = Encoding.UTF8.GetString(reply.Input.Span);
+        if (SensitiveMask.Of(reply.Sensitive, reply.Input.Span) is { } mask && ResponseMasker.Applies(context))
+            ResponseMasker.Hide(schedule, mask);
         if (reply.ReplacedOptions is { } old)
             schedule.ChangedHeaders.Add(ScheduleMapping.ChangedHeaders(old.Headers, command.Options?.Headers ?? default));
         return schedule;

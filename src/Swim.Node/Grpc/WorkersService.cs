@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Swim.Core.Contract;
 using Swim.Core.Scheduling;
 using Swim.Node.Calls;
 using Swim.Node.Security.Access;
@@ -66,8 +67,12 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
             : DeclarationCollector.GatherAsync(node, space, context.CancellationToken);
     }
 
-    public override Task<V1.GetJournalResponse> GetJournal(V1.GetJournalRequest request, ServerCallContext context) =>
-        JournalExport.ReadAsync(new CoreCalls(node), request, context);
+    public override async Task<V1.GetJournalResponse> GetJournal(V1.GetJournalRequest request, ServerCallContext context)
+    {
+        var response = await JournalExport.ReadAsync(new CoreCalls(node), request, context).ConfigureAwait(false);
+        await new ResponseMasker(node, context).RequireRevealAsync(request.Namespace, request.WorkflowId).ConfigureAwait(false);
+        return response;
+    }
 
     /// <summary>Serves the connection of a worker in this process, and returns the reason why the connection ended.</summary>
     public async Task<string> ServeInProcessAsync(
@@ -103,6 +108,8 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
             var helloMessage = await ReadHelloAsync(messages, closing).ConfigureAwait(false);
             var hello = ValidateHello(helloMessage) with { IsInProcess = isInProcess };
             call?.RequirePools([.. hello.Pools.Select(static pool => pool.Pool)]);
+            if (!HelloRules.HasSpaceForMarks(hello, NodeParts.Of(node).State.Marks))
+                throw ApiErrors.Invalid($"A cluster keeps {DeclaredMarks.CountMax} declarations of sensitive members at most.");
             using var declared = node.Declarations.Add(DeclarationCollector.Of(helloMessage, call));
             var stream = new WorkerStream(node, call, hello, write, closing);
             await using var disposal = stream.ConfigureAwait(false);

@@ -55,9 +55,9 @@ public sealed class DeclaredMarkTests
         await node.GetAsync($"/v1/workflows/{issued}?wait_ms=60000");
 
         // These responses aren't masked, so they show what the node has kept.
-        var progress = await node.Client.GetAsync(new() { WorkflowId = running });
+        var progress = await node.Client.GetAsync(running);
         var log = await node.Client.LogsAsync(new() { WorkflowId = issued, TaskId = "swim-job" });
-        var explained = await node.Client.ExplainAsync(new() { WorkflowId = waiting });
+        var explained = await node.Client.ExplainAsync(waiting);
         AssertMasked(
             $"{progress.Tasks} {log.Entries} {explained} {await node.GetAsync("/v1/cluster/reports")}"
                 + await node.GetAsync("/v1/schedules/nightly?with_document=true"),

@@ -27,7 +27,7 @@ public sealed class RevealTests
         foreach (var (grants, reveals) in new[] { ("read", false), ("read enqueue retry", false), ("read reveal", true), ("submit", true) })
         {
             await AssertRevealsAsync(grants, cluster.Http(Token(grants)), $"/v1/workflows/{id}", reveals);
-            var result = cluster.Client(Token(grants)).Attach(id).ResultAsync<Dictionary<string, string>>();
+            var result = cluster.Client(Token(grants)).Workflow(id).ResultAsync<Dictionary<string, string>>();
             if (reveals) Assert.Equal(_marker, (await result)!["pin"]);
             else Assert.Equal("VALUE_MASKED", (await Assert.ThrowsAsync<SwimException>(() => result)).Code);
         }

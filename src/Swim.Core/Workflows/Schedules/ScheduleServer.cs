@@ -50,9 +50,12 @@ internal sealed class ScheduleServer(
     }
 
     // Returns null until the document and the input have reached this node.
-    private static ScheduleShown? WithDocument(ScheduleShown shown, ScheduleState schedule) =>
+    private string SensitivePathsOf(StoredSchedule schedule, ReadOnlyMemory<byte> definition) => SensitivePaths.Union(
+        RunMasks.PathsIn(schedule.Options?.Headers ?? default), DocumentMarks.PathsOf(definition.Span, store.System.Marks.Current.Of));
+
+    private ScheduleShown? WithDocument(ScheduleShown shown, ScheduleState schedule) =>
         schedule.Cells.BytesOf(schedule.Stored.Definition) is { } definition && schedule.Cells.BytesOf(schedule.Stored.Input) is { } input
-            ? shown with { Definition = definition, Input = input }
+            ? shown with { Definition = definition, Input = input, Sensitive = SensitivePathsOf(schedule.Stored, definition) }
             : null;
 
     private static ListPlace PositionOf(ScheduleState schedule) => new(schedule.Cells.Created, schedule.Cells.Id);

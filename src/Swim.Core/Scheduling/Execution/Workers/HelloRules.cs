@@ -1,4 +1,5 @@
 using System.Text;
+using Swim.Core.Contract;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Scheduling;
@@ -36,6 +37,14 @@ internal static class HelloRules
         foreach (var error in hello.Pools.SelectMany(FaultsIn)) yield return error;
     }
 
+    /// <summary>Returns false if the cluster can't store the sensitive paths that a valid hello adds.</summary>
+    public static bool HasSpaceForMarks(WorkerHello hello, DeclaredMarks known)
+    {
+        var marks = hello.Pools.SelectMany(static pool => pool.Handlers)
+            .Aggregate(known, static (all, handler) => all.With(new(handler.Tool, SensitivePaths.Join(handler.Sensitive))));
+        return marks == known || marks.Count <= DeclaredMarks.CountMax;
+    }
+
     private static IEnumerable<string> FaultsIn(ServedPool pool)
     {
         var name = DocumentPath.Shorten(pool.Pool);
@@ -58,6 +67,10 @@ internal static class HelloRules
             yield return $"{name} can have {WorkflowLimits.AttemptsMax} attempts.";
         if (handler.Version < 0) yield return $"The version of {name} must not be negative.";
         if (handler.Limits?.FindError() is { } invalid) yield return $"The limits of {name} are not valid: {invalid}";
+        if (handler.Sensitive.Sum(static entry => Encoding.UTF8.GetByteCount(entry) + 1L) - 1 > SensitivePaths.BytesMax)
+            yield return $"The sensitive entries of {name} can have {SensitivePaths.BytesMax} bytes together. Use * to mark everything.";
+        else if (!handler.Sensitive.All(SensitivePaths.IsValidEntry))
+            yield return $"Each sensitive entry of {name} must name a member in one line, such as token or cards.number, or be *.";
         if (!IsTimeout(handler.Timeout) || !IsTimeout(handler.HeartbeatTimeout))
             yield return $"The timeouts of {name} must be from 0 to {DurationText.Of(WorkflowLimits.TimeoutMax)}.";
         if (handler.Schema.Length > 0 && JsonDocumentReader.Read(Encoding.UTF8.GetBytes(handler.Schema)).Error is { } error)

@@ -285,6 +285,7 @@ internal static class CellPayloads
             case CellKind.TriggeredRun: reader.ReadId(); break;
             case CellKind.NamespaceLimits: NamespaceLimits.Read(ref reader); break;
             case CellKind.PoolPaused: return PoolPauseTable.KeyOf(PoolPause.Form.Read(ref reader)) == cell.Key;
+            case CellKind.HandlerMarks: return DeclaredMarkTable.KeyOf(MarkDeclaration.Form.Read(ref reader)) == cell.Key;
             case CellKind.Votes: VoterTotals.Read(ref reader); break;
             case CellKind.SkippedCall: CallId.Read(ref reader); break;
             case CellKind.AwaitedParent: AwaitedParent.Read(ref reader); break;
