@@ -180,7 +180,7 @@ internal sealed class SensitiveMask
                 if (examined > bytesMax) return;
                 if (isShown && _values.Length > 0)
                 {
-                    if (isScalar && TextOf(ref reader) is var text && HideCopies(text) is var hidden && hidden != text)
+                    if (isScalar && TextOf(ref reader) is var text && HideScalar(text, names, isDocument) is var hidden && hidden != text)
                         replacement = Quote(hidden);
                     else if (token == JsonTokenType.PropertyName) replacement = HideName(names, isDocument, ref hiddenNames);
                 }
@@ -215,6 +215,13 @@ internal sealed class SensitiveMask
             // The rest can't be checked, so it is left out.
         }
     }
+
+    // A short value can't be recognized within other text, but it can as a whole. A document's own settings aren't copies.
+    private string HideScalar(string text, List<string> names, bool isDocument) =>
+        text.Length < SensitiveCopies.ValueLengthMin && FirstUserNameOf(names, isDocument) >= 0
+        && _values.Contains(new(text, IsTruncated: false))
+            ? SensitiveCopies.Placeholder
+            : HideCopies(text);
 
     // Returns the replacement for a member's name and colon, or null unless the name contains a copy, as a dictionary's key can.
     private byte[]? HideName(List<string> names, bool isDocument, ref int count)

@@ -91,8 +91,8 @@ public sealed class RevealTests
     {
         foreach (var path in Paths)
         {
-            var body = await http.GetStringAsync(run + path);
-            Assert.Equal((caller, path, reveals, !reveals), (caller, path, body.Contains(_marker), body.Contains("***")));
+            var body = (await http.GetStringAsync(run + path)).Replace(" ", "");
+            Assert.Equal((caller, path, reveals, !reveals), (caller, path, body.Contains(_marker), body.Contains("masked\":true")));
         }
     }
 }

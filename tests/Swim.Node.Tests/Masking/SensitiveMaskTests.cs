@@ -31,7 +31,7 @@ public sealed class SensitiveMaskTests
     [InlineData("pä", """{"p\u00e4":1}""", """{"p\u00e4":"***"}""")]
     [InlineData("key", """{"a":"?k=s\"cret","key":"s\"cret"}""", """{"a":"?k=***","key":"***"}""")]
     [InlineData("pin", """{"copy":1234,"pin":1234}""", """{"copy":"***","pin":"***"}""")]
-    [InlineData("key", """{"a":"abc","key":"abc"}""", """{"a":"abc","key":"***"}""")]
+    [InlineData("key", """{"a":"abc","b":"abcd","key":"abc"}""", """{"a":"***","b":"abcd","key":"***"}""")]
     [InlineData("x", """{"swim-state":{"_key":"a"}}""", """{"swim-state":"***"}""")]
     [InlineData("*", """{"a":{"b":1},"swim-due":"1h"}""", """{"a":"***","swim-due":"1h"}""")]
     [InlineData("*", "17", "\"***\"")]

@@ -13,6 +13,9 @@ internal static partial class DocumentMarks
     // A value can be renamed again by each nested workflow.
     private const int RenamesMax = 8;
 
+    // Beyond either limit, everything is marked.
+    private const int ComparisonsMax = 50_000;
+
     // The arguments of a job or a step have the names of its input's members.
     private static readonly byte[][] CallIds =
         [.. new[] { JobConventions.TaskId, JobConventions.StepTaskId }.Select(static id => Encoding.UTF8.GetBytes($"\"id\":\"{id}\""))];
@@ -29,11 +32,23 @@ internal static partial class DocumentMarks
         }
 
         if (paths.Length == 0 || document.IndexOf(CallIds[0]) >= 0 || document.IndexOf(CallIds[1]) >= 0) return paths;
-        var references = ReferencesIn(document);
+        try
+        {
+            return WithSources(paths, ReferencesIn(document));
+        }
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
+        {
+            return SensitivePaths.All;
+        }
+    }
+
+    private static string WithSources(string paths, List<(string Target, string Source)> references)
+    {
         for (var round = 0; round < RenamesMax; round++)
         {
             var marked = SensitivePaths.Interpret(paths).Select(SensitivePaths.Fold).Distinct().ToList();
             if (marked.Contains(SensitivePaths.All)) return paths;
+            if ((long)references.Count * marked.Count > ComparisonsMax) break;
             var sources = references.SelectMany(one => marked.Select(mark => SourceOf(one.Target, one.Source, mark))).OfType<string>();
             var added = SensitivePaths.Join(sources.Where(source => !marked.Exists(mark => SensitivePaths.Matches(source, mark))));
             if (added.Length == 0) return paths;

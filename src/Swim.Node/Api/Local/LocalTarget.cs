@@ -9,6 +9,8 @@ namespace Swim.Node.Api.Local;
 /// <summary>Performs the calls of the HTTP API on a node in this process, and waits for the node if it is still starting.</summary>
 internal sealed class LocalTarget(Task<IApiNode> startingNode) : IApiTarget
 {
+    private static ApiMethod Watch => ApiMethods.Named(nameof(WorkflowsService.WatchWorkflow));
+
     public async Task<IMessage> CallAsync(ApiMethod method, IMessage request, HttpCall call)
     {
         var node = await startingNode.WaitAsync(call.CancellationToken).ConfigureAwait(false);
@@ -18,6 +20,6 @@ internal sealed class LocalTarget(Task<IApiNode> startingNode) : IApiTarget
     public async Task WatchAsync(V1.WatchWorkflowRequest request, IServerStreamWriter<V1.WatchWorkflowResponse> responses, HttpCall call)
     {
         var node = await startingNode.WaitAsync(call.CancellationToken).ConfigureAwait(false);
-        await new WorkflowsService(node).WatchWorkflow(request, responses, call).ConfigureAwait(false);
+        await Watch.StreamAsync(node, request, responses, call).ConfigureAwait(false);
     }
 }

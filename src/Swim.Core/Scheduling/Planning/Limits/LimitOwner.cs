@@ -73,7 +73,8 @@ internal sealed partial class LimitOwner(TurnContext turn)
         return leased.Concat(
             from count in _starts.Counts
             where count.Key.Namespace == @namespace && _limits.GetValueOrDefault(count.Key) is not { Leases.Count: > 0 } && Owns(count.Key)
-            select new LimitLook(count.ShownKey ?? LimitText.WithoutValue(count.Key.Name), count.Key.Period, count.Max, count.Starts.Count, 0));
+            let name = count.ShownKey ?? LimitText.WithoutValue(count.Key.Name)
+            select new LimitLook(name, count.Key.Period, count.Max, count.Starts.Count, 0));
     }
 
     /// <summary>Ages the waiting requests, and removes the adaptive limits that have been idle.</summary>

@@ -53,9 +53,10 @@ internal static class RunMasks
     /// <summary>Returns the paths that workers have declared for a handler.</summary>
     public static string DeclaredFor(WorkflowCells cells, string tool) => cells.OwningBucket!.Resources.Marks?.Current.Of(tool) ?? "";
 
-    /// <summary>Returns the paths of a workflow and of its first descendants, whose results it shows.</summary>
-    public static string PathsWithDescendants(WorkflowCells cells) =>
-        DescendantsOf(cells).Take(SourcesMax).Select(OwnPathsOf).Aggregate(PathsOf(cells), SensitivePaths.Union);
+    /// <summary>Returns the paths of a workflow and of its first descendants, whose handlers may mark results that it shows.</summary>
+    public static string PathsWithDescendants(WorkflowCells cells) => cells.OwningBucket!.Resources.Marks is { Current.Count: > 0 }
+        ? DescendantsOf(cells).Take(SourcesMax).Select(OwnPathsOf).Aggregate(PathsOf(cells), SensitivePaths.Union)
+        : PathsOf(cells);
 
     /// <summary>Masks a failure's message, which may have been stored before the run had its marks.</summary>
     [return: NotNullIfNotNull(nameof(failure))]
@@ -113,7 +114,6 @@ internal static class RunMasks
         if (run.Lineage is not null) yield return SmallInputOf(run);
         foreach (var result in SmallResultsOf(run)) yield return result;
         foreach (var cell in run.OfKind(CellKind.Event)) yield return CellPayloads.Read(cell, EventValue.Read).Payload;
-        if (!run.HasCommittedEntry) yield break;
         foreach (var step in run.StepChildren())
         {
             yield return SmallInputOf(step);
