@@ -39,6 +39,7 @@ public sealed class LaterMessageFieldsTests
         [
             new Shown(PeerSamples.View()) { IsDelta = true, Page = (0, 1) },
             new Shown(PeerSamples.View() with { Facts = new RunFacts([], true, null) }),
+            new ScheduleShown(null, AckLevel.K) { Definition = "{}"u8.ToArray(), Input = "1"u8.ToArray(), Sensitive = "pin" },
         ];
         var answers = PeerSamples.All().OfType<ForwardAnswer>().Concat(views.Select(static one => new ForwardAnswer(1, one)));
         var longest = LongestOfEachType(answers, 2);
@@ -49,11 +50,13 @@ public sealed class LaterMessageFieldsTests
     [Fact]
     public void Structures_inside_a_message_are_read_with_more_fields()
     {
-        AssertSkips(First<PermitAsks>(static asks => asks.Asks[0].IsAdaptive), 2, 0);
+        var ask = First<PermitAsks>(static asks => asks.Asks[0].IsAdaptive).Asks[0];
+        AssertSkips(new PermitAsks(5, [ask with { MaskedKey = "a:b/***" }]), 2, 0);
         AssertSkips(First<PermitAnswers>(), 1, 0);
         AssertSkips(First<MajorityAsk>(), 2, 0);
         AssertSkips(First<MajorityVotes>(), 2, 0);
-        AssertSkips(First<WorkerCatalog>(static catalog => catalog.Groups is [{ Limits.Count: > 0 }]), 3, 0);
+        var group = First<WorkerCatalog>(static catalog => catalog.Groups is [{ Limits.Count: > 0 }]).Groups[0];
+        AssertSkips(new WorkerCatalog(1, 2, [group with { Marks = [new("a:b", "pin")] }]), 3, 0);
         AssertSkips(First<AttemptsHeld>(), 2, 1, 1);
         AssertSkips(First<AttemptNotes>(), 2, 2, 0);
         AssertSkips(First<AttemptEnded>(static end => end.Outcome.Failure.IsSnooze), 2);

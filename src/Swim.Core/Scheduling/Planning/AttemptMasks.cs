@@ -1,6 +1,5 @@
 using System.Text;
 using Swim.Core.Contract;
-using Swim.Core.Primitives;
 using Swim.Core.State;
 using Swim.Core.Workflows;
 
