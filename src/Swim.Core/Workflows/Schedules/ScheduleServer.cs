@@ -49,10 +49,10 @@ internal sealed class ScheduleServer(
         return new SchedulesListed([.. schedules.Take(list.Limit).Select(ToListed)], schedules.Count > list.Limit, missing);
     }
 
-    // Returns null until the document and the input have reached this node.
     private string SensitivePathsOf(StoredSchedule schedule, ReadOnlyMemory<byte> definition) => SensitivePaths.Union(
         RunMasks.PathsIn(schedule.Options?.Headers ?? default), DocumentMarks.PathsOf(definition.Span, store.System.Marks.Current.Of));
 
+    // Returns null until the document and the input have reached this node.
     private ScheduleShown? WithDocument(ScheduleShown shown, ScheduleState schedule) =>
         schedule.Cells.BytesOf(schedule.Stored.Definition) is { } definition && schedule.Cells.BytesOf(schedule.Stored.Input) is { } input
             ? shown with { Definition = definition, Input = input, Sensitive = SensitivePathsOf(schedule.Stored, definition) }
