@@ -103,6 +103,28 @@ class AttemptTests(unittest.TestCase):
         asyncio.run(application())
         self.assertTrue(self.outcome().stopped)
 
+    def test_a_return_after_a_cancellation_is_unfinished_only_if_the_handler_has_seen_it(self) -> None:
+        for checks in (True, False):
+            started, gate = threading.Event(), threading.Event()
+
+            def work(job: Context, checks: bool = checks, started: threading.Event = started, gate: threading.Event = gate) -> int:
+                started.set()
+                gate.wait(60)
+                job.checkpoint(1)
+                return 7 if checks and job.cancelled else 8
+
+            attempt = self.start(lambda job: work(job))
+            started.wait(60)
+            attempt.cancel("TIMEOUT")
+            attempt.cancel("LEASE_LOST")
+            gate.set()
+            last = None
+            while last is None or last.HasField("checkpoint_json"):
+                last = [last, *self.woken.get(timeout=60).take(1)][-1]
+
+            actual = (last.stopped, last.unfinished.output_json, last.unfinished.checkpoint_advanced, last.output_json)
+            self.assertEqual((True, "7", True, "") if checks else (False, "", False, "8"), actual)
+
     def test_missing_arguments_are_retried_only_for_jobs(self) -> None:
         for task_id, is_permanent in [("swim-job", False), ("mail", True)]:
             self.start(lambda job, to: None, task_id)

@@ -19,6 +19,21 @@ _CHECKPOINT_BYTES_MAX = 32 * 1024
 current: contextvars.ContextVar["Context | None"] = contextvars.ContextVar("swim_orchestrator.current", default=None)
 
 
+class _CancelReason:
+    """A field that records whether it was read while it had a value. A handler that returns after that may have stopped early."""
+
+    def __get__(self, job: "Context | None", _: object = None) -> str | None:
+        if job is None:
+            return None
+        reason: str | None = vars(job)["_cancel_reason"]
+        if reason is not None:
+            job._has_seen_cancellation = True
+        return reason
+
+    def __set__(self, job: "Context", reason: str | None) -> None:
+        vars(job)["_cancel_reason"] = reason
+
+
 @dataclass(kw_only=True, eq=False)
 class Context:
     """The first argument of every handler. Its methods are thread-safe, and only `sleep` blocks.
@@ -53,7 +68,8 @@ class Context:
     traceparent: str = ""
     tracestate: str = ""
     last_checkpoint: Any = field(default=None, repr=False)
-    cancel_reason: str | None = None
+    cancel_reason: _CancelReason = _CancelReason()
+    _has_seen_cancellation: bool = field(default=False, init=False, repr=False)
     _labels: str = field(default="", repr=False)
     _outbox: Outbox = field(default_factory=Outbox, repr=False)
     _woken: threading.Event = field(default_factory=threading.Event, init=False, repr=False)

@@ -38,6 +38,7 @@ class Outbox:
         self._dropped = 0
         self._latest: dict[str, object] = {}
         self._unsent: set[str] = set()
+        self._with_stopped: dict[str, object] = {}
         self._deadline = 0.0
         self._connection = 0
         self._next_send = 0.0
@@ -75,6 +76,13 @@ class Outbox:
             self._put(kind, value)
             self.has_ended = True
 
+    def end_unfinished(self, output_json: str, first_checkpoint_json: str) -> None:
+        """Queues the final message of a handler that has returned after its cancellation. A compensation still gets the output."""
+        with self._lock:
+            has_advanced = self._latest.get("checkpoint_json", first_checkpoint_json) != first_checkpoint_json
+            self._with_stopped = {"unfinished": {"output_json": output_json, "checkpoint_advanced": has_advanced}}
+            self.end("stopped", True)
+
     def flush(self) -> None:
         with self._lock:
             if (self._unsent or self._log) and not self._is_queued and time.monotonic() >= self._next_send:
@@ -101,7 +109,9 @@ class Outbox:
             self._is_queued = False
             if fields:
                 self._next_send = now + _SEND_INTERVAL
-        return [WorkerMessage(token=self._token, **{kind: value}) for kind, value in fields]
+        return [
+            WorkerMessage(token=self._token, **{kind: value}, **(self._with_stopped if kind == "stopped" else {})) for kind, value in fields
+        ]
 
     def _put(self, kind: str, value: object) -> None:
         with self._lock:

@@ -10,7 +10,9 @@ export type OutgoingMessage = MessageInitShape<typeof WorkerMessageSchema>;
 type Kind<Case> = Extract<NonNullable<OutgoingMessage['kind']>, { case: Case }>;
 
 /** The final message of an attempt. */
-export type Outcome = Kind<'outputJson' | 'workflow' | 'failure' | 'stopped'>;
+export type Outcome = Kind<'outputJson' | 'workflow' | 'failure' | 'stopped'> & {
+  readonly unfinished?: { readonly outputJson: string; readonly checkpointAdvanced: boolean };
+};
 
 /** What a running attempt can tell the node. */
 export type Update = Kind<'progress' | 'checkpointJson' | 'extendMs' | 'log'>;

@@ -37,6 +37,11 @@ export function outcomeOfResult(result: unknown, tool: string): Outcome {
   return document === undefined ? { case: 'outputJson', value: json } : { case: 'workflow', value: { document, inputJson: json } };
 }
 
+/** The outcome of a handler that has returned after its signal was aborted. Its work may be incomplete, so only a compensation gets it. */
+export function unfinished(success: Outcome, checkpointAdvanced: boolean): Outcome {
+  return { ...STOPPED, unfinished: { outputJson: success.case === 'outputJson' ? success.value : '', checkpointAdvanced } };
+}
+
 /**
  * The signal decides whether an attempt was interrupted, not the error's type, because libraries react to an abort with their own errors.
  * An unexpected error during a shutdown is an interruption too, because the application may already have closed what the handler needs.
