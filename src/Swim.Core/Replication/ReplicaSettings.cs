@@ -187,8 +187,7 @@ internal sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replica
 
     /// <summary>
     /// How long a node without a majority holds back irreversible decisions. Zero turns quorum checks off, and
-    /// <c>TimeSpan.MaxValue</c> sets no limit. The default, null, sets none either, except five minutes for a failure
-    /// handler with two owners.
+    /// <c>TimeSpan.MaxValue</c> sets no limit. The default, null, sets none either.
     /// </summary>
     internal TimeSpan? DecideAloneAfter { get; init; }
 

@@ -185,7 +185,7 @@ public sealed record NodeOptions
 
     /// <summary>
     /// Gets the time that this node waits for a majority before it starts the work that it has held back, and makes irreversible decisions
-    /// alone, such as starting a compensation. The default is no limit, except 5 minutes for a failure handler with two owners.
+    /// alone, such as starting a compensation. The default is no limit.
     /// </summary>
     /// <remarks>
     /// Use <see cref="TimeSpan.Zero"/> to never wait, or <see cref="Timeout.InfiniteTimeSpan"/> for no limit. A node that decides alone can

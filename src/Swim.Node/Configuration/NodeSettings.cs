@@ -98,8 +98,7 @@ internal static class NodeSettings
         // Links: [waits for a majority](docs/operations/troubleshooting.md#work-waits-for-a-quorum)
         new("decide-alone-after", "TIME",
             "How long this node waits for a majority before it starts held work and makes irreversible decisions alone. Use 0 to "
-            + "never wait, or 'infinite' for no limit. The same on every node. "
-            + "Default: 'infinite', but 5m for a failure handler with two owners.",
+            + "never wait, or 'infinite' for no limit. The same on every node. Default: 'infinite'.",
             DecideAloneAfter),
 
         // Links: [raise its language level](docs/operations/upgrading.md#raise-the-language-level)

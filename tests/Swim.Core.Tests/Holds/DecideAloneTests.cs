@@ -44,15 +44,16 @@ public sealed class DecideAloneTests
     }
 
     [Fact]
-    public void The_survivor_of_two_holds_back_a_failure_handler_for_five_minutes_but_not_a_finally_task()
+    public void The_survivor_of_two_holds_back_a_failure_handler_until_the_other_returns_but_not_a_finally_task()
     {
         var cluster = Start(nodes: 2);
         cluster.Kill(2);
         Submit(cluster, "{tasks: [{id: a, fail()}], on_failure: [{id: alert, echo(1)}]}", thenMs: 1_000);
-        Submit(cluster, "{tasks: [{id: b, fail()}], finally: [{id: tidy, echo(1)}]}", thenMs: 60_000, key: "other");
+        Submit(cluster, "{tasks: [{id: b, fail()}], finally: [{id: tidy, echo(1)}]}", thenMs: 400_000, key: "other");
         Assert.Equal(["a", "b", "tidy"], _started);
 
-        cluster.RunFor(245_000);
+        cluster.Reboot(2);
+        cluster.RunFor(15_000);
 
         Assert.Equal("alert", _started[^1]);
     }

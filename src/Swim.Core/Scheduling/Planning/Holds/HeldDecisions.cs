@@ -20,10 +20,6 @@ internal sealed class HeldDecisions(TurnContext turn, CellStore store, QuorumChe
     /// <summary>The task index for a decision about a workflow as a whole. Its timer plans the workflow again.</summary>
     public const int WholeWorkflow = -6;
 
-    // By default, a decision waits for a majority without a limit. But one crash takes the majority of two owners away, and the survivor
-    // must still report the jobs that fail there. A failure handler undoes nothing, and a late success still replaces the failure.
-    private static readonly TimeSpan FailureHandlerWaitOfTwo = TimeSpan.FromMinutes(5);
-
     // Owners that are up may be slow or copying data, so they get at least this long to answer.
     private static readonly TimeSpan SilenceMin = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan SweepPeriod = TimeSpan.FromSeconds(1);
@@ -159,10 +155,8 @@ internal sealed class HeldDecisions(TurnContext turn, CellStore store, QuorumChe
 
     private bool MayDecideAlone(HeldDecision decision)
     {
+        if (turn.Settings.DecideAloneAfter is not { } wait || wait == TimeSpan.MaxValue) return false;
         var owners = turn.Placement.Map.HomeOwners(decision.Check.Bucket);
-        var wait = turn.Settings.DecideAloneAfter
-            ?? (owners.Length == 2 && decision.Kind == DecisionKind.FailureHandler ? FailureHandlerWaitOfTwo : TimeSpan.MaxValue);
-        if (wait == TimeSpan.MaxValue) return false;
         if (turn.Now.Since(decision.SinceTicks) >= (wait > SilenceMin ? wait : SilenceMin)) return true;
         var downLongEnough = 0;
         foreach (var owner in owners)
