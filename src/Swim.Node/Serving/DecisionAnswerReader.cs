@@ -90,10 +90,10 @@ internal sealed class DecisionAnswerReader(WorkflowCompiler compiler, StepDocume
             {
                 Code = ToolOutcome.Failed(message.Code.Length == 0 ? "TASK_FAILED" : message.Code, "").Failure!.Code,
                 Message = CellPayloads.Clip(message.Message, JournalLimits.MessageBytesMax),
-                Name = message.Kind == Kind.Fail ? Clip(message.Name) : "",
+                Name = Clip(message.Name),
                 KeepsEffects = message is { Kind: Kind.Reply, KeepEffects: true },
             },
-            Kind.Cancel or Kind.Cancelled => command,
+            Kind.Cancel or Kind.Cancelled or Kind.Unused => command,
             _ => throw ApiErrors.Invalid($"This node does not know the kind {(int)message.Kind}: upgrade the nodes before the workers."),
         };
     }

@@ -35,7 +35,7 @@ public sealed class ChildWorkflowTests
     [Fact]
     public void A_child_and_its_parent_list_the_stray_effects_of_the_child()
     {
-        var cluster = new MethodCluster(1);
+        var cluster = new MethodCluster(1) { Ledger = { HasOldWorkers = true } };
 
         var order = cluster.Submit([Child, .. Enumerable.Repeat(Abandon, 30), Repeat, Back]);
 
@@ -47,7 +47,7 @@ public sealed class ChildWorkflowTests
     [Fact]
     public void Stray_effects_are_owed_beside_the_undos_of_a_child()
     {
-        var cluster = new MethodCluster(1);
+        var cluster = new MethodCluster(1) { Ledger = { HasOldWorkers = true } };
 
         var order = cluster.Submit([CaughtChild, Charge, Reject, Back, .. Enumerable.Repeat(Abandon, 30), Repeat]);
 

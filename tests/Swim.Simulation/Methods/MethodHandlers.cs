@@ -116,6 +116,7 @@ internal sealed class MethodHandlers(MethodLedger ledger, Prng prng) : IWorkerHa
 
     private ToolOutcome Decide(Asked asked, MethodInstance instance)
     {
+        instance.Isolates = asked.Request.MayIsolate && !ledger.HasOldWorkers;
         var answer = instance.Decide(asked.Request.Id, asked.Request.TimeMs, asked.Request.Inputs);
         if (instance.HasMetBug && !ledger.IsBugFixed(asked.Run)) return ToolOutcome.Failed("EXCEPTION", "The code has a bug.");
         var made = ledger.OnDecided(asked.Run, asked.Request, answer.Commands, instance.Received);

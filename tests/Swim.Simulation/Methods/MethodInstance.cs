@@ -33,6 +33,12 @@ internal sealed class MethodInstance
     /// <summary>The ends of steps that the code has seen in the last decision.</summary>
     public List<DecisionInput> Received { get; private set; } = [];
 
+    /// <summary>True if the run compensates its signals and its abandoned calls separately.</summary>
+    public bool Isolates { get; set; }
+
+    /// <summary>The calls that the code doesn't use if they succeed, because they have lost a race.</summary>
+    public List<int> Losers { get; } = [];
+
     private bool Continues => _commands is [.., { Kind: CommandKind.Continue }, _];
 
     /// <exception cref="InvalidDataException">The inputs do not fit what the method has done.</exception>
@@ -51,12 +57,16 @@ internal sealed class MethodInstance
         foreach (var input in inputs.TakeWhile(_ => !_hasEnded)) Take(input);
         foreach (var unread in inputs.Where(input => _open.Contains(input.Step)))
             _commands.Insert(_commands.Count - (Continues ? 2 : 1), new DecisionCommand(CommandKind.Cancel, unread.Step));
-        return new DecisionAnswer(_documents, _commands);
+        var unused = Losers.Where(step => Isolates && EndOf(step)?.Kind == InputKind.Succeeded);
+        if (_commands is [.., { Kind: CommandKind.Return }])
+            _commands.InsertRange(_commands.Count - 1, unused.Select(static step => new DecisionCommand(CommandKind.Unused, step)));
+        return new DecisionAnswer(_documents, _commands) { CompensatesAbandoned = Isolates, IsolatesSignals = Isolates };
     }
 
     /// <exception cref="InvalidDataException">The code makes other commands than are stored.</exception>
     public void Replay(Decision stored)
     {
+        Isolates |= stored.CompensatesAbandoned;
         var made = Decide(stored.Id, stored.TimeMs, stored.Inputs).Commands;
 
         // The node stores a cancelled run's attempt to continue as its cancellation.

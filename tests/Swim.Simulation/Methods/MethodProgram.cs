@@ -53,6 +53,7 @@ internal sealed class MethodProgram(MethodInstance instance, string order, IRead
     {
         Statement.Charge => Charge(),
         Statement.Race => Race(Call(MethodDocuments.Charge, msMax: 2_000), instance.Wait("", 1 + _prng.Next(1_500))),
+        Statement.OpenRace => OpenRace(Call(MethodDocuments.Charge), instance.Wait("", 1 + _prng.Next(300))),
         Statement.Abandon => AtOnce(() => Call(MethodDocuments.Charge, msMax: 3_000)),
         Statement.Ship => [All(Call(MethodDocuments.Ship, msMax: 1_500))],
         Statement.FanOut => [All([.. Enumerable.Range(0, 2 + _prng.Next(4)).Select(_ => Call(AnyTool()))])],
@@ -146,6 +147,12 @@ internal sealed class MethodProgram(MethodInstance instance, string order, IRead
         yield return () => HasEnded(one) || HasEnded(other);
         instance.Cancel(one);
         instance.Cancel(other);
+    }
+
+    private IEnumerable<Func<bool>> OpenRace(int charge, int timer)
+    {
+        yield return () => HasEnded(charge) || HasEnded(timer);
+        if (!HasEnded(charge)) instance.Losers.Add(charge);
     }
 
     private Func<bool> All(params int[] steps) => () => Array.TrueForAll(steps, HasEnded);

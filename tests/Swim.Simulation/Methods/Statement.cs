@@ -9,6 +9,9 @@ internal enum Statement
     /// <summary>Races a slow charge against a timer, and gives up the loser.</summary>
     Race,
 
+    /// <summary>Races a charge against a timer, and neither cancels the loser nor looks at it again.</summary>
+    OpenRace,
+
     /// <summary>Starts a charge, and never awaits it.</summary>
     Abandon,
 

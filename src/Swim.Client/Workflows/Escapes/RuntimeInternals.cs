@@ -84,6 +84,10 @@ internal static class RuntimeInternals
     public static bool WasNeverAwaited(Task task) =>
         RuntimeMembers.Current.Supports(RuntimeMembers.AwaitCheck) && Read(task, "m_continuationObject", typeof(Task)) is null;
 
+    /// <summary>Returns true for an unfinished task that was awaited, but no longer is, because another task has won their race.</summary>
+    public static bool HasLostRace(Task task) =>
+        RuntimeMembers.Current.Supports(RuntimeMembers.AwaitCheck) && !WasNeverAwaited(task) && !HasContinuations(task);
+
     public static bool HasContinuations(Task task) => Read(task, "m_continuationObject", typeof(Task)) is { } next
         && (next is not List<object?> continuations || continuations.Exists(static continuation => continuation is not null));
 

@@ -30,7 +30,7 @@ internal static class JournalDownloader
     }
 
     private static int FormatOf(Decision decision) =>
-        decision.IsolatesSignals ? JournalText.NewestFormat
+        decision.IsolatesSignals || decision.Commands.Any(static command => command.Kind == Kind.Unused) ? JournalText.NewestFormat
         : decision.Commands.Any(static command => command.Kind == Kind.Send) || decision.Inputs.Any(static input => input.AtUnixMs != 0)
             ? JournalText.FormatWithMessages
         : decision.Commands.Any(static command => command.Kind is Kind.Reply or Kind.Continue) ? JournalText.FormatWithChains

@@ -24,7 +24,7 @@ internal static class JournalText
     /// <summary>The format that adds the <c>Send</c> command and the times of inputs.</summary>
     public const int FormatWithMessages = 4;
 
-    /// <summary>The newest format, which records that a run isolates its signals.</summary>
+    /// <summary>The newest format, which records that a run isolates its signals, and adds the <c>Unused</c> command.</summary>
     public const int NewestFormat = 5;
 
     private const string FormatField = "swim_journal";

@@ -98,7 +98,12 @@ internal sealed class DecisionDraft(bool isReplay)
     public void Reply(Step wait, DecisionCommand outcome)
     {
         if (isReplay) return;
-        _replies.Add(new DecisionCommand(outcome) { Kind = Kind.Reply, Step = wait.Number, Source = wait.Source.ToString() });
+        var reply = new DecisionCommand(outcome) { Kind = Kind.Reply, Step = wait.Number, Source = wait.Source.ToString() };
+
+        // Nobody waits for the error of a signal, so the name asks the node for a dead letter.
+        var isDiscarded = Rejected is { IsDiscarded: true } && Rejected.Step == wait.Number;
+        if (reply.Code.Length > 0 && !wait.IsRequest && !isDiscarded) reply.Name = wait.Name;
+        _replies.Add(reply);
     }
 
     public DecisionAnswer Finish()

@@ -11,6 +11,8 @@ namespace Swim.Client.Workflows.Replay;
 /// <param name="Reply">The error for the sender.</param>
 internal sealed record RejectedSignal(int Step, DecisionCommand Reply)
 {
+    public bool IsDiscarded { get; private init; }
+
     /// <summary>Rejects a request whose handler has thrown an exception that the workflow method didn't catch.</summary>
     public static RejectedSignal Failed(Step wait, Exception exception) => new(wait.Number, new DecisionCommand
     {
@@ -23,5 +25,8 @@ internal sealed record RejectedSignal(int Step, DecisionCommand Reply)
     {
         Code = SwimErrorCodes.NoReply,
         Message = "An operator has discarded this request while it was being handled. It may have taken effect in part.",
-    });
+    })
+    {
+        IsDiscarded = true,
+    };
 }

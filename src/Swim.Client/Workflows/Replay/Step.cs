@@ -58,6 +58,8 @@ internal abstract class Step
     /// <summary>Gets or sets the ID of the signal that this wait has received.</summary>
     public string EventId { get; set; } = "";
 
+    public bool HasCompensation { get; init; }
+
     public bool IsCall => Options is not null;
 
     public bool IsWaitForEvent => !IsCall && Name.Length > 0;

@@ -48,6 +48,8 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
 
     public RunRenames Renames { get; } = new();
 
+    public RaceLosers Losers { get; } = new();
+
     /// <summary>Gets the serializer for the current decision. A replay never rejects a value, because its journal is final.</summary>
     public ValueJson Json => Draft.IsReplay ? json.Unchecked : json;
 
@@ -81,8 +83,9 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
                 Source = location,
                 Options = options,
                 InputJson = input,
+                HasCompensation = call.Undo is not null,
             };
-            if (call.Undo is not null) HandlerRun.Current?.HasCompensation = true;
+            if (step.HasCompensation) HandlerRun.Current?.HasCompensation = true;
             return TryOpen(step, document, cancel) ? step.Task : Never<T>();
         }
         catch (Exception exception) when (EndCommands.FailureOf(exception) is null)
@@ -202,7 +205,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         scheduler.LastSeen = step.Source;
         if (input.Kind == InputKind.Failed) step.Fail(input.Code, input.Message);
         else if (input.Kind == InputKind.Due && step.IsWaitForEvent) step.Fail(SwimErrorCodes.Timeout, $"No '{step.Name}' came in time.");
-        else Succeed(step, input);
+        else if (!Losers.TryWithhold(step)) Succeed(step, input);
     }
 
     /// <summary>

@@ -313,6 +313,7 @@ internal sealed class WorkflowInstance
         {
             wake();
             Scheduler.Drain();
+            Steps.Losers.OnIdle();
         }
         finally
         {

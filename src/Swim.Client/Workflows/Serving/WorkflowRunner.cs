@@ -4,6 +4,7 @@ using Swim.Client.Handlers;
 using Swim.Client.Workflows.Escapes;
 using Swim.Client.Workflows.Replay;
 using Swim.V1;
+using Kind = Swim.V1.DecisionCommand.Types.Kind;
 
 namespace Swim.Client.Workflows.Serving;
 
@@ -17,6 +18,9 @@ internal delegate Task<JournalPage> JournalReader(ReadJournal read);
 /// </summary>
 internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory loggers, IMeterFactory meters)
 {
+    // Each trial replays the whole journal. A loop over `Task.WhenAny` would otherwise need one for each of its calls.
+    private const int LoserTrialsMax = 8;
+
     private static readonly TimeSpan PageTimeout = TimeSpan.FromSeconds(30);
 
     private readonly WorkflowEnvironment _environment = new(handlers, loggers);
@@ -89,6 +93,8 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
         if (blockReason is not null) return Blocked(task, blockReason);
 
         if (!instance.Scheduler.IsHalted) Cache.Put(instance);
+        else if (!await TryAddUnusedAsync(instance, task, answer!, journal, stop).ConfigureAwait(false))
+            return new WorkerMessage { Stopped = true };
         return new WorkerMessage { Decided = answer };
     }
 
@@ -117,6 +123,15 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
     // The failure is marked as permanent, so that it doesn't trip a circuit breaker. The node retries the decision anyway.
     private static WorkerMessage Failure(string code, string message) =>
         new() { Failure = new AttemptFailure { Code = code, Message = AttemptOutbox.Truncate(message), Permanent = true } };
+
+    private static Decision AsStored(DecisionRequest request, DecisionAnswer answer) => new()
+    {
+        TimeUnixMs = request.TimeUnixMs,
+        Inputs = { request.Inputs },
+        Commands = { answer.Commands },
+        Version = answer.Version,
+        IsolatesSignals = answer.IsolatesSignals,
+    };
 
     private static async Task<JournalPage> ReadAsync(JournalReader journal, ulong after, CancellationToken stop)
     {
@@ -226,14 +241,32 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
     private async Task<BlockReason?> CheckReplayAsync(Assignment task, DecisionAnswer answer, JournalReader journal, CancellationToken stop)
     {
         if (await CatchUpAsync(null, task, journal, stop).ConfigureAwait(false) is not { } replayed) return null;
-        var latest = new Decision
+        return await ReplayAsync(replayed, [AsStored(task.Decide, answer)]).ConfigureAwait(false);
+    }
+
+    // Adds the commands that have the unused losers of races compensated (see RaceLosers). Returns false if the journal can't be read now.
+    private async Task<bool> TryAddUnusedAsync(
+        WorkflowInstance finished, Assignment task, DecisionAnswer answer, JournalReader journal, CancellationToken stop)
+    {
+        if (!task.Decide.MayIsolate || answer.Commands is not [.., { Kind: Kind.Return }]) return true;
+        var candidates = new Queue<SortedSet<int>>([finished.Steps.Losers.Succeeded]);
+        var unused = new SortedSet<int>();
+        for (var trials = 0; trials < LoserTrialsMax && candidates.TryDequeue(out var losers) && losers.Count > 0; trials++)
         {
-            TimeUnixMs = task.Decide.TimeUnixMs,
-            Inputs = { task.Decide.Inputs },
-            Commands = { answer.Commands },
-            Version = answer.Version,
-            IsolatesSignals = answer.IsolatesSignals,
-        };
-        return await ReplayAsync(replayed, [latest]).ConfigureAwait(false);
+            var trial = NewInstance(task, [.. finished.Versions.Assumed]);
+            trial.Steps.Losers.OnTrial = new HashSet<int>([.. unused, .. losers]);
+            if (await ReplayMissingAsync(trial, task, journal, stop).ConfigureAwait(false) != trial) return false;
+            var difference = await ReplayAsync(trial, [AsStored(task.Decide, answer)]).ConfigureAwait(false);
+            var rest = new SortedSet<int>(losers.Except(trial.Steps.Losers.Awaited));
+
+            // A method that only checks the status of a task behaves differently without waiting for it, so each half is tried alone.
+            if (rest.Count > 0 && rest.Count < losers.Count) candidates.Enqueue(rest);
+            else if (difference is null) unused.UnionWith(rest);
+            else if (rest.Count > 1) rest.Chunk((rest.Count + 1) / 2).ToList().ForEach(half => candidates.Enqueue([.. half]));
+        }
+
+        var at = answer.Commands.Count - (answer.Commands is [.., { Kind: Kind.Continue }, _] ? 2 : 1);
+        foreach (var step in unused) answer.Commands.Insert(at++, new DecisionCommand { Kind = Kind.Unused, Step = step });
+        return true;
     }
 }

@@ -35,6 +35,9 @@ internal enum CommandKind : byte
 
     /// <summary>Signals, asks or starts another workflow.</summary>
     Send = 11,
+
+    /// <summary>Has a successful call compensated, because it has lost a race, and the method returns without having used it.</summary>
+    Unused = 12,
 }
 
 /// <summary>
@@ -93,7 +96,7 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
             static (ref to, command) => to.WriteTexts(command.Delegated),
             static (ref from, command) => command with { Delegated = from.ReadTexts() });
 
-    /// <summary>The name of the call, or of the signal to wait for.</summary>
+    /// <summary>The name of the call, of the signal to wait for, or of the signal whose handler has failed.</summary>
     public string Name { get; init; } = "";
 
     /// <summary>The index of the call's definition in <see cref="DecisionAnswer.Documents"/>.</summary>
@@ -173,7 +176,7 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
     }
 
     private static DecisionCommand ReadFields(ref MessagePackReader from) =>
-        new(from.ReadOneOf(CommandKind.Call, CommandKind.Send), from.ReadIndex())
+        new(from.ReadOneOf(CommandKind.Call, CommandKind.Unused), from.ReadIndex())
         {
             Name = from.ReadText(JournalLimits.TextBytesMax),
             Document = from.ReadIndex(),

@@ -295,6 +295,7 @@ internal sealed class RunState
                 OnTaskChanged((int)key.Subkey.A); break;
             case CellKind.Phase or CellKind.PhaseEntered or CellKind.Paused or CellKind.Released: OnPhase(); break;
             case CellKind.Effect or CellKind.SagaVerdict or CellKind.RollbackBegun when Effects is not null: OnEffect(key); break;
+            case CellKind.RaceWinner when Rules.HasMainEnded: Effects?.Changes.IncludesAll = true; break;
             case CellKind.Event: _cache?.OnEvent(key.Subkey.A); break;
             case CellKind.EventUsed: _cache?.UsedEvents?.Add(~key.Subkey.B); break;
             case CellKind.Chunk: OnChunk(key.Subkey.A); break;

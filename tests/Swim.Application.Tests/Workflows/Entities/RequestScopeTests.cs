@@ -167,6 +167,13 @@ public sealed class RequestScopeTests
         Assert.Equal($"charge good,reserve good,{effects},charge last,reserve last", string.Join(',', cluster.Effects().Done));
         var failed = await cluster.Client.ListStepsAsync(new() { WorkflowId = run.Id, Failed = true });
         Assert.Single(failed.Steps, static step => step.Name == Ordered.Name);
+
+        // The dead letter outlives the run.
+        await cluster.AdvanceAsync(FromDays(10));
+        var letter = Assert.Single((await cluster.Client.ListAsync(new() { Error = "SIGNAL_FAILED" })).Workflows);
+        Assert.Equal(WorkflowState.Failed, letter.State);
+        Assert.Contains(run.Id, (await cluster.Client.GetAsync(letter.WorkflowId)).Tasks[0].Error.Message, StringComparison.Ordinal);
+        Assert.Equal($"\"{failing}\"", (await cluster.Client.GetInputAsync(new() { WorkflowId = letter.WorkflowId })).InputJson);
     }
 
     [Fact]

@@ -6,13 +6,18 @@ namespace Swim.Simulation.Checkers.Messages;
 
 /// <summary>
 /// The charges of a request that has succeeded are never refunded, even if its run is cancelled. Those of a request that gets an error or
-/// no reply are refunded, and a workflow method sees the error only after that.
+/// no reply are refunded, and a workflow method sees the error only after that. Signals follow the same rules, and each that
+/// fails has a dead letter.
 /// </summary>
-internal sealed class RequestsAreAtomicChecker(MessageLog log) : MessageChecker(log)
+internal sealed class RequestsAreAtomicChecker : MessageChecker
 {
     private static readonly TimeSpan StepTimeMax = TimeSpan.FromSeconds(10);
 
     private readonly List<MadeCall> _kept = [];
+    private readonly HashSet<string> _deadLetters = [];
+
+    public RequestsAreAtomicChecker(MessageLog log)
+        : base(log) => Ledger.Cluster.Notices.OnNotice += OnNotice;
 
     public override string Name => "RequestsAreAtomic";
 
@@ -40,7 +45,12 @@ internal sealed class RequestsAreAtomicChecker(MessageLog log) : MessageChecker(
 
     protected override string? OfRun(SubmittedRun run)
     {
-        if (run.MayKeepEffects || Ledger.LastOf(run) is not { } last) return null;
+        if (Ledger.LastOf(run) is not { } last) return null;
+        var unreported = last.Chain.SelectMany(static made => made.Commands).FirstOrDefault(reply =>
+            reply is { Kind: CommandKind.Reply, Name.Length: > 0 }
+            && !_deadLetters.Any(letter => letter.Contains($"{run.Id} (step-{reply.Step})", StringComparison.Ordinal)));
+        if (unreported is not null) return $"has no dead letter for the failed signal of step {unreported.Step}";
+        if (run.MayKeepEffects) return null;
         var kept = last.Chain.SelectMany(static made => made.Commands).Where(KeepsCharges).Select(static reply => reply.Step).ToList();
         return First(
             from charge in ChargesOf(last)
@@ -57,6 +67,12 @@ internal sealed class RequestsAreAtomicChecker(MessageLog log) : MessageChecker(
     private static bool IsSeen(MadeCall charge, MadeDecision head) => head.FindEnd(charge.Step)?.End.Kind == InputKind.Succeeded;
 
     private static bool IsOf(MadeCall charge, StepExecution execution) => execution.MadeBy == charge.By && charge.HasPassed(execution.Call);
+
+    private void OnNotice(int node, Notice notice)
+    {
+        var view = notice is WorkflowEnded ended ? Ledger.Cluster.Nodes[node].Replica?.Peek(ended.Workflow) : null;
+        if (view?.Tasks is [{ Failure: { Code: "SIGNAL_FAILED" } failure }]) _deadLetters.Add(failure.Message);
+    }
 
     private StepExecution? RefundOf(MadeCall charge) => Ledger.Executions.Find(execution => IsOf(charge, execution) && execution.IsUndo);
 

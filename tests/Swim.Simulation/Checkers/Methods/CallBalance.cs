@@ -13,6 +13,12 @@ internal sealed class CallBalance(MethodLedger ledger, SubmittedRun run, MadeCal
 
     private bool IsSuccessSeen => _told?.End.Kind == InputKind.Succeeded;
 
+    // The method has gone on without the call's result, and the run has the rule that such a call is compensated.
+    private bool IsLoser => run.Journal![0].CompensatesAbandoned && (!IsSuccessSeen
+        || ledger.LastOf(run)!.Commands.Any(command => command.Kind == CommandKind.Unused && command.Step == call.Step));
+
+    private bool MustBeUndone => IsLoser && !run.MayKeepEffects;
+
     private bool HasRunSucceeded => run.View!.State == WorkflowState.Succeeded;
 
     private bool IsListed => run.Status!.StrayEffects.Any(step => step.Step == call.Step);
@@ -31,7 +37,7 @@ internal sealed class CallBalance(MethodLedger ledger, SubmittedRun run, MadeCal
 
     public string? FindFault() => call.Name switch
     {
-        _ when IsSuccessSeen && IsListedItself => "is listed as stray although the method has its result",
+        _ when IsSuccessSeen && !IsLoser && IsListedItself => "is listed as stray although the method has its result",
         MethodDocuments.Method => OfWorkflow(ledger.ChildOf(call)?.View?.State == WorkflowState.Succeeded),
         _ when Charge is null => null,
         MethodDocuments.Flow => OfFlow(),
@@ -46,7 +52,8 @@ internal sealed class CallBalance(MethodLedger ledger, SubmittedRun run, MadeCal
 
     private string? OfKeptCharge()
     {
-        if (executions.Contains(MethodDocuments.Refund)) return "was refunded";
+        if (executions.Contains(MethodDocuments.Refund)) return IsLoser ? null : "was refunded";
+        if (MustBeUndone && (IsSuccessSeen || IsListed)) return "was abandoned, and was not refunded";
         if (IsSuccessSeen || IsListed || !HasSucceeded(MethodDocuments.Charge)) return null;
 
         // A fault may have kept the success from every owner.
@@ -78,6 +85,7 @@ internal sealed class CallBalance(MethodLedger ledger, SubmittedRun run, MadeCal
     {
         var isRevoked = executions.Contains(MethodDocuments.Revoke);
         if (!hasSucceeded || !call.HasUndo) return isRevoked || IsListedItself ? "is undone or listed without a success" : null;
+        if (HasRunSucceeded && IsLoser) return isRevoked || !MustBeUndone ? null : "was abandoned, and was not undone";
         if (HasRunSucceeded) return isRevoked ? "was undone" : IsSuccessSeen || IsListed ? null : "has succeeded unseen, and is not listed";
         if (isRevoked) return OfSeenUndo(MethodDocuments.Revoke);
         return Rollback?.Failed > 0 || run.MayKeepEffects ? null : "has succeeded, and was not undone";

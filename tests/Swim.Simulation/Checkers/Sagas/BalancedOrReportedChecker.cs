@@ -10,8 +10,8 @@ using Swim.Simulation.Workloads;
 namespace Swim.Simulation.Checkers.Sagas;
 
 /// <summary>
-/// In the end, no saga that has succeeded has a refund. Each charge of one that has not is refunded, or its workflow shows why not.
-/// A saga that is deleted before the end is checked just before that.
+/// In the end, a saga that has succeeded has refunds only for the losers of its races. Their charges, and those of a saga that has not
+/// succeeded, are refunded, or the workflow shows why not. A saga that is deleted before the end is checked just before that.
 /// </summary>
 internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChecker
 {
@@ -59,10 +59,29 @@ internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChe
             ? null : saga.Phase != WorkflowPhase.RollingBack && Owners.StateOf(saga).Rules.Main is { Failed: 0, NotNeeded: 0 };
     }
 
+    // True if each attempt was in an element that has never won its race, although another has.
+    private static bool HasLost(Payment payment, WorkflowCells root) => payment.Attempts.TrueForAll(attempt =>
+    {
+        var task = attempt.Task;
+        for (var race = root.FindRelative(attempt.Workflow); race?.Lineage is { } lineage; (race, task) = (race.Parent, lineage.Task))
+        {
+            var (id, element) = (race.Id, task / race.Definition!.TasksPerElement);
+            var winners = root.OfKind(CellKind.RaceWinner).Where(cell => cell.Key.Subkey.B == id.Content).ToList();
+            if (winners.Count > 0 && !winners.Exists(cell => cell.Key.Subkey.C == (ulong)element)) return true;
+        }
+
+        return false;
+    });
+
     private string? Judge(Payment payment, WorkflowCells root, WorkflowView view)
     {
         var hasSucceeded = HasSucceeded(payment, root);
         var shown = view.Facts?.Rollback?.Effects.FirstOrDefault(effect => effect.Key == payment.Key);
+
+        // A loser whose outcome is unknown is like any task whose failure the saga has tolerated.
+        var isKnown = payment.IsUndoneIfUnknown
+            || payment.Successes.Exists(success => !Evidence.WasDisrupted(success.Attempt, success.At + ReportTime));
+        if (hasSucceeded != false && (isKnown || shown is not null) && HasLost(payment, root)) hasSucceeded = false;
         if (payment.Refunds.Count > 0)
         {
             var wrong = hasSucceeded == true ? "and its saga has succeeded" : shown is null ? $"which {view.Id} doesn't show" : null;

@@ -129,7 +129,17 @@ internal sealed class ChildSupervisor(
         // it may still be in transit.
         var isBehind = status.State == TaskState.Succeeded && outcome.Failure is not null && !HasRevokedSuccess(child)
             && (definition.OnWinnerChange == WinnerChangePolicy.Accept || definition.Group!.Completion.EndsEarly);
+        if (outcome.Failure is null && definition is { IsInSaga: true, Group.Completion.EndsEarly: true }) RecordWinner(child);
         if (isBehind || controls.TrySettle(cells, task, status, outcome))
             cache.LastCompared = (child.Version, cells.StatusOf(task.Index)!.Timestamp.Value);
+    }
+
+    // A run that was submitted below level 7 keeps the effects of its losers.
+    private void RecordWinner(WorkflowCells race)
+    {
+        if (race.Root is not { } root || store.System.Level.ActiveSinceMs(ClusterVersion.V7) is not { } sinceMs) return;
+        if (root.Created.PhysicalMs < sinceMs || new ChildEvaluator(race).FindWinners() is not [var winner, ..]) return;
+        var key = RaceJudge.WinnerKeyOf(race, winner);
+        if (root.Find(key.Kind, key.Subkey) is null) writes.Write(key, CellPayloads.Empty);
     }
 }

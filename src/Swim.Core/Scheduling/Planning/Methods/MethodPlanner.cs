@@ -49,7 +49,8 @@ internal sealed class MethodPlanner(
     private readonly StepChildSupervisor _children = new(turn, store, writes, replans);
     private readonly BlockedRunRetrier _blocked = new(turn, store, offers, replans);
     private readonly RequestExpiry _expiry = new(turn, replans);
-    private readonly AbandonedCallCompensator _abandoned = new(new EffectWriter(turn, writes));
+    private readonly FailedSignalReporter _failedSignals = new(store, writes, replans);
+    private readonly LoserCompensator _losers = new(new EffectWriter(turn, writes));
 
     private enum NextAction
     {
@@ -222,6 +223,7 @@ internal sealed class MethodPlanner(
     private NextAction AdvanceSteps(WorkflowCells root, MethodRun method, TaskStatus? status)
     {
         var journal = method.Journal;
+        _failedSignals.Report(root, journal);
         var calls = _children.Reconcile(root, journal);
         if (calls.Touched.Count > 0) root.Run!.Touch(method.Task.Index);
         else _children.ReportLongWaits(root, journal, calls);
@@ -274,11 +276,18 @@ internal sealed class MethodPlanner(
             case NextAction.MarkWaiting: _statuses.MarkWaiting(root); break;
             case NextAction.HandOver when TryGetLeadership(root, method.Journal) is { } leadership: handovers.Advance(leadership); break;
             case NextAction.Finish when method.Journal.FinalCommand is { } end:
-                // The compensations keep the run open, so they must be pending before it has an outcome.
-                if (end.Kind == CommandKind.Return && root.Root is { } top) _abandoned.Compensate(top, root.SagaId);
+                if (end.Kind == CommandKind.Return) CompensateAbandoned(root, method.Journal);
                 _statuses.Finish(root, end);
                 break;
         }
+    }
+
+    // The compensations keep the run open, so they must be pending before it has an outcome.
+    private void CompensateAbandoned(WorkflowCells run, Journal journal)
+    {
+        if (run.Root is not { } top) return;
+        var kept = journal.Scopes.Where(static scope => scope.Outcome == SagaVerdict.Kept).Select(static scope => scope.Saga);
+        foreach (var saga in kept.Append(run.SagaId)) _losers.CompensateCalls(top, saga);
     }
 
     // Returns null unless this node can append now. A new term may commit more entries, which must be carried out first.

@@ -34,7 +34,7 @@ namespace Swim.Core.Scheduling;
 internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWriter writes, ReplanQueue replans)
 {
     private readonly UndoRunner _undos = new(turn, store, writes, replans);
-    private readonly AbandonedCallCompensator _abandoned = new(new EffectWriter(turn, writes));
+    private readonly LoserCompensator _losers = new(new EffectWriter(turn, writes));
 
     /// <summary>The writer of facts. In contrast, <c>WorkflowCells.Effects</c> is the tracker that reads them.</summary>
     public EffectWriter Effects { get; } = new(turn, writes);
@@ -159,7 +159,11 @@ internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWrit
         if (effects.Find(id) is not { } saga) return true;
         if (!verdicts.TryUpdate(saga)) return false;
         var isKept = id == Saga.Whole ? root.Method?.Journal.FinalCommand?.Kind == CommandKind.Return : saga.Decision == SagaVerdict.Kept;
-        if (isKept && root.Method is not null) _abandoned.Compensate(root, id);
+        if (isKept && root.Method is not null) _losers.CompensateCalls(root, id);
+
+        // Until the main tasks have finished, a merge can still run a race again.
+        if (root.Run!.Rules.HasMainEnded && (id == Saga.Whole || isKept) && RaceJudge.HasRaces(root))
+            _losers.CompensateRaces(root, id, verdicts.Races);
 
         // `IsCompensating` is false once no undo of the saga can run or may still be needed. The deciding child is the child workflow whose
         // outcome decides a nested saga. There can be several children if both sides of a partition started one.

@@ -13,6 +13,7 @@ namespace Swim.Core.Scheduling;
 /// <remarks>
 /// The verdict comes from the first of these that exists:
 /// <list type="number">
+/// <item>For the losers of a race, the race's winners.</item>
 /// <item>For the saga of a request to a workflow method, the journal of the run that received the request.</item>
 /// <item>The element's child workflow. Its effects are kept if it succeeds, and rolled back if it finishes in any other way. Both sides of
 /// a network partition may have started a child for the same element. After the merge, the top-level workflow takes its result from only
@@ -45,6 +46,8 @@ internal sealed class SagaVerdictResolver(TurnContext turn, RunWriter writes, Wo
         RollBack,
     }
 
+    public RaceJudge Races => field ??= new RaceJudge(root);
+
     /// <summary>Returns the element's current child, or null if only displaced children had effects.</summary>
     public WorkflowCells? DecidingChildOf(Saga saga) => ChildrenOf(saga).FirstOrDefault(static child => child.IsInCurrentTree);
 
@@ -60,7 +63,7 @@ internal sealed class SagaVerdictResolver(TurnContext turn, RunWriter writes, Wo
     public bool TryUpdate(Saga saga)
     {
         // Only a nested saga with effects has a verdict, and that is final once its rollback has begun.
-        if (saga.Id == Saga.Whole || saga.Children.Count == 0 || _effects.RollbackCauseOf(saga.Id) != StopCause.None) return true;
+        if (saga.Id == Saga.Whole || !saga.Effects.Any() || _effects.RollbackCauseOf(saga.Id) != StopCause.None) return true;
         var resolution = Resolve(saga);
         var verdict = resolution switch
         {
@@ -86,8 +89,18 @@ internal sealed class SagaVerdictResolver(TurnContext turn, RunWriter writes, Wo
 
     private Resolution Resolve(Saga saga)
     {
+        if (saga.IsOfLosers) return ResolveLosers(saga.Effects.First());
         if (ReceiverOf(saga) is { } receiver) return ResolveRequest(receiver, saga.Id);
         return DecidingChildOf(saga) is { } current ? ResolveCurrent(current) : ResolveDisplaced(saga);
+    }
+
+    // A merge can show that the element has won on the other side of a partition. It then shares the outcome of the saga that it came from.
+    private Resolution ResolveLosers(Effect moved)
+    {
+        if (root.FindRelative(moved.Source!.Workflow) is not { } cells) return HasWaitedEnough() ? Resolution.RollBack : Resolution.Unknown;
+        if (_effects.Find(cells.SagaId) is not { } origin) return Resolution.Keep;
+        var hasLost = Races.FindLostElement(origin.Find(moved.Id.Key) ?? moved) is not null;
+        return hasLost || _effects.IsDue(origin) ? Resolution.RollBack : Resolution.Keep;
     }
 
     private Resolution ResolveRequest(WorkflowCells receiver, ulong saga)

@@ -50,6 +50,15 @@ internal sealed class ChildEvaluator(WorkflowCells child)
         return isMet ? BuildOutput() : BuildFailure();
     }
 
+    /// <summary>Returns the elements whose results make up the output. There are none unless the completion rule is met.</summary>
+    public List<int> FindWinners() => _group switch
+    {
+        _ when !IsRuleMet => [],
+        { Aggregate: null, Completion.Rule: CompletionRule.First } => [.. Successes.OrderBy(FinishTimestampOf).Take(1)],
+        { Aggregate: null, Completion.Rule: CompletionRule.Majority } => [.. FindMajority() ?? Successes],
+        _ => [.. Successes],
+    };
+
     private ControlOutcome BuildOutput() => _group switch
     {
         _ when _group.Kind == GroupKind.Run || (!_group.IsRepeated && _definition.HasOutput) =>
@@ -88,9 +97,10 @@ internal sealed class ChildEvaluator(WorkflowCells child)
     private ulong FinishTimestampOf(int element) => _elements.TasksOf(element).Max(task => child.StatusOf(task)?.Timestamp.Value ?? 0);
 
     // Returns an element whose result is shared by more than half of all elements, or null if there is none.
-    private int? FindMajorityElement() =>
-        Successes.GroupBy(element => _values.HashOf(child, element))
-        .FirstOrDefault(equal => equal.Count() > _elements.Count / 2)?.First();
+    private int? FindMajorityElement() => FindMajority()?.First();
+
+    private IEnumerable<int>? FindMajority() =>
+        Successes.GroupBy(element => _values.HashOf(child, element)).FirstOrDefault(equal => equal.Count() > _elements.Count / 2);
 
     private ControlOutcome BuildFailure()
     {

@@ -79,6 +79,9 @@ internal sealed class Journal
     /// <summary>The requests for which the method has made calls with compensations.</summary>
     public IEnumerable<RequestScope> Scopes => _scopesBySaga.Values;
 
+    /// <summary>The waits whose signal's handler has failed, and for which this node hasn't looked for a dead letter yet.</summary>
+    public Queue<Step> UnexaminedSignals { get; } = new();
+
     /// <summary>The number of the entry in which the method received a cancellation, or null.</summary>
     public int? CancelEntry { get; private set; }
 
@@ -260,6 +263,7 @@ internal sealed class Journal
         if (command.OpensStep && command.Step == _steps.Count + 1) OpenStep(CreateStep(entry, command, index));
         if (command.Kind == CommandKind.Send) LastMessageEntry = entry.Number;
         if (command.Kind == CommandKind.Cancel) StopStep(command.Step);
+        if (command.Kind == CommandKind.Unused) FindStep(command.Step)?.IsUnused = true;
         if (command.Kind == CommandKind.Status) Status = command.Json;
         if (command.Kind == CommandKind.Continue) FollowsChain = command.FollowsChain;
 
@@ -268,6 +272,7 @@ internal sealed class Journal
         {
             wait.ReplyEntry = LastReplyEntry = entry.Number;
             wait.HasErrorReply = command.Code.Length > 0;
+            if (wait is { HasErrorReply: true, HasEvent: true } && command.Name.Length > 0) UnexaminedSignals.Enqueue(wait);
             DecideScope(wait.Scope, wait.HasErrorReply && !command.KeepsEffects ? SagaVerdict.Due : SagaVerdict.Kept);
         }
 

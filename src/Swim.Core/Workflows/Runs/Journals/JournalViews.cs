@@ -81,7 +81,7 @@ internal static class JournalViews
 
     /// <summary>
     /// Returns the stray effects of a successful run and its child methods. A stray effect comes from a step with a compensation that
-    /// succeeded after its method had stopped waiting for it, and that <c>AbandonedCallCompensator</c> hasn't compensated.
+    /// succeeded after its method had stopped waiting for it, and that <c>LoserCompensator</c> hasn't compensated.
     /// </summary>
     /// <remarks><c>Step</c> belongs to <c>Run</c>. <c>Through</c> is the step of <paramref name="root"/> that led to that run.</remarks>
     public static IEnumerable<(WorkflowCells Run, Step Step, Step Through, Effect Effect)> StrayEffectsOf(WorkflowCells root)
@@ -105,7 +105,7 @@ internal static class JournalViews
     {
         if (effects.Find(root.SagaId) is not { Counts.Pending: > 0 } saga) yield break;
         var abandonedSteps = root.Method!.Journal.Steps
-            .Where(static step => step is { Child: not null, State: StepState.Stopped or StepState.Failed })
+            .Where(static step => step is { Child: not null, IsAbandoned: true })
             .ToDictionary(static step => step.Child!.Value);
         if (abandonedSteps.Count == 0) yield break;
 

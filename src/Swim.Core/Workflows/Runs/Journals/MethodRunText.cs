@@ -92,6 +92,7 @@ internal static class MethodRunText
         CommandKind.Send => $"sends {PathOf(command.Step)} ({command.Name})",
         CommandKind.Wait => $"waits for {DescribeWait(command.Name, command.DeadlineMs)} as {PathOf(command.Step)}",
         CommandKind.Cancel => $"cancels {PathOf(command.Step)}",
+        CommandKind.Unused => $"leaves {PathOf(command.Step)} unused",
         CommandKind.Status => "sets its status",
         CommandKind.Reply => $"replies to {PathOf(command.Step)}{(command.Code.Length > 0 ? $" with {command.Code}" : "")}",
         CommandKind.Continue => $"continues as {command.Name}",

@@ -112,6 +112,12 @@ internal sealed class Step(DecisionCommand command, JournalEntry openedBy, int c
     /// <summary>True once this node has reported that the call waits too long for a cleanup. It isn't stored.</summary>
     public bool IsLongWaitReported { get; set; }
 
+    /// <summary>True for a call whose result the method has received after it lost a race, and has returned without using.</summary>
+    public bool IsUnused { get; set; }
+
+    /// <summary>True if the method has gone on without the step's result, so that it doesn't rely on the step's effect.</summary>
+    public bool IsAbandoned => State is StepState.Stopped or StepState.Failed || IsUnused;
+
     /// <summary>True for a call that failed, and for a request that got an error reply.</summary>
     public bool IsShownAsFailed => State == StepState.Failed || HasErrorReply;
 

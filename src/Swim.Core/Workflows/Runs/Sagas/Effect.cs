@@ -7,8 +7,8 @@ namespace Swim.Core.Workflows;
 /// <summary>Identifies an effect within its top-level workflow, by its saga and its idempotency key.</summary>
 internal readonly record struct EffectId(ulong Saga, ulong Key) : IComparable<EffectId>
 {
-    /// <summary>The ID under which the effect is compensated on its own, if a workflow method has abandoned its call.</summary>
-    public EffectId AsAbandoned => this with { Saga = Math.Max(1, StableHash.Of(Saga, Key)) };
+    /// <summary>Returns the ID under which a loser's effect is compensated apart from its saga, with the others of its group.</summary>
+    public EffectId MovedTo(ulong group) => this with { Saga = Math.Max(1, StableHash.Of(Saga, group)) };
 
     public int CompareTo(EffectId other) => (Saga, Key).CompareTo((other.Saga, other.Key));
 }

@@ -26,6 +26,9 @@ internal sealed class EffectTracker
     /// <summary>The idempotency key and the fact of each claimed attempt.</summary>
     private readonly Dictionary<(WorkflowId Workflow, int Task, ulong Token), (ulong Key, AttemptFact Fact)> _claims = [];
 
+    // The saga to which each loser's effect has moved, by the effect's idempotency key.
+    private readonly Dictionary<ulong, ulong> _movedTo = [];
+
     // The totals of the element sagas: of all, of those whose rollback has started, and of those that are due but haven't started.
     private CompensationCounts _allElements, _startedElements, _dueElements;
     private long _factCount;
@@ -69,8 +72,9 @@ internal sealed class EffectTracker
     /// <summary>True if the top-level workflow itself has to roll back, or has done so.</summary>
     public bool IsWholeDue => _root.Phase == WorkflowPhase.RollingBack || (!KeepsEffects && _hasFailed());
 
-    /// <summary>The effects of all sagas that are due.</summary>
-    public IEnumerable<Effect> DueEffects => Sagas.Where(IsDue).SelectMany(static saga => saga.Effects);
+    /// <summary>The effects of all sagas that are due. An effect that has moved appears only in its new saga.</summary>
+    public IEnumerable<Effect> DueEffects => Sagas.Where(IsDue).SelectMany(static saga => saga.Effects)
+        .Where(effect => effect.Status != EffectStanding.Waived || Follow(effect) == effect);
 
     // A manual rollback covers all elements, except in a workflow method. There, a completed child is compensated by the undo of its call,
     // and would otherwise be compensated twice.
@@ -96,6 +100,10 @@ internal sealed class EffectTracker
     public Saga? Find(ulong saga) => _sagas.GetValueOrDefault(saga);
 
     public Effect? Find(EffectId effect) => Find(effect.Saga)?.Find(effect.Key);
+
+    /// <summary>Returns the effect in the saga to which it has moved as a loser, or else the effect itself.</summary>
+    public Effect Follow(Effect effect) =>
+        _movedTo.TryGetValue(effect.Id.Key, out var saga) ? Find(effect.Id with { Saga = saga })! : effect;
 
     /// <summary>
     /// Returns the idempotency key with which the attempt was claimed, and the fact about that claim. Returns null until the fact has
@@ -137,7 +145,8 @@ internal sealed class EffectTracker
         if (effect.Source is null) return;
         _factCount += effect.FactCount - (saga.Find(id.Key)?.FactCount ?? 0);
         saga.Put(effect);
-        foreach (var claim in effect.Attempts.Where(static fact => fact.Kind == EffectFactKind.Claimed))
+        if (saga.IsOfLosers) _movedTo[id.Key] = id.Saga;
+        foreach (var claim in effect.Attempts.Where(fact => fact.Kind == EffectFactKind.Claimed && !saga.IsOfLosers))
             _claims[(claim.Workflow, claim.Task, claim.Token)] = (id.Key, claim);
         if (effect.Status == EffectStanding.Failed) Failed.Add(id);
         else Failed.Remove(id);

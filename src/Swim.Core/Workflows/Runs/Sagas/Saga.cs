@@ -39,6 +39,9 @@ internal sealed class Saga(ulong id)
     /// <summary>For an element, the child workflows in which it had effects.</summary>
     public SortedSet<WorkflowId> Children { get; } = [];
 
+    /// <summary>True for a saga to which <c>LoserCompensator</c> has moved effects. No child workflow forms it.</summary>
+    public bool IsOfLosers => id != Whole && Children.Count == 0 && _effects.Count > 0;
+
     public IEnumerable<Effect> Effects => _effects.Values;
 
     /// <summary>The saga's counts, assuming that it has to roll back.</summary>

@@ -56,7 +56,7 @@ internal static class SagaTree
         /// <summary>Returns the most recently started undo of a task, or null.</summary>
         public WorkflowCells? LatestUndoOf(int task) => cells.Effects?.Find(cells.IsStep ? cells.CallerSaga.Id : cells.SagaId)?.Effects
             .Where(effect => effect.Attempts.Any(attempt => attempt.Workflow == cells.Id && attempt.Task == task))
-            .Select(effect => cells.Effects!.Find(effect.Id.AsAbandoned) ?? effect)
+            .Select(effect => cells.Effects!.Follow(effect))
             .SelectMany(static effect => effect.AllUndos).Select(cells.FindUndo).OfType<WorkflowCells>().MaxBy(static undo => undo.Created);
     }
 }

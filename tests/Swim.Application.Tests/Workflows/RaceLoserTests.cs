@@ -1,0 +1,62 @@
+using Swim.Client.Workflows;
+using Swim.Cluster.Tests;
+using static System.TimeSpan;
+
+namespace Swim.Application.Tests.Workflows;
+
+/// <summary>Calls that succeed although they have lost a race.</summary>
+public sealed class RaceLoserTests
+{
+    private static readonly string[] Hotels = ["a", "b", "c"];
+
+    [Theory, InlineData("nothing", 0), InlineData("await", 1), InlineData("result", 1), InlineData("status", 1), InlineData("any", 1)]
+    [InlineData("all", 2)]
+    public async Task An_uncancelled_loser_is_compensated_unless_the_method_uses_it_later(string use, int usedLosers)
+    {
+        await using var cluster = MethodCluster.Start();
+        var run = await cluster.RunForTextAsync(
+            async wf =>
+            {
+                var bookings = Array.ConvertAll(Hotels, hotel => BookAsync(wf, hotel));
+                var winner = await Task.WhenAny(bookings);
+                var loser = Array.Find(bookings, booking => booking != winner)!;
+                await wf.DelayAsync(FromMinutes(1));
+                if (use == "await") await loser;
+                if (use == "result") loser.GetAwaiter().GetResult();
+                if (use == "status" && loser.IsCompletedSuccessfully) await wf.DelayAsync(FromMinutes(1));
+                if (use == "any") await Task.WhenAny(loser, wf.DelayAsync(FromMinutes(1)));
+                if (use == "all") await Task.WhenAll(bookings);
+                return Hotels[Array.IndexOf(bookings, winner)];
+            },
+            name: $"loser {use}");
+
+        await cluster.AdvanceAsync(FromMinutes(5));
+
+        Assert.Equal(WorkflowState.Succeeded, await run.StateAsync());
+        var chosen = await run.ResultAsync<string>();
+        var unused = Hotels.Where(hotel => hotel != chosen).Skip(usedLosers);
+        Assert.Equal(unused.Select(static hotel => $"cancel {hotel}"), cluster.Effects().Done.Skip(Hotels.Length).Order());
+    }
+
+    [Fact]
+    public async Task A_call_that_was_in_no_race_is_kept_without_being_awaited()
+    {
+        await using var cluster = MethodCluster.Start();
+        var run = await cluster.RunAsync(static async wf =>
+        {
+            _ = BookAsync(wf, "a");
+            await wf.DelayAsync(FromMinutes(1));
+        });
+
+        await cluster.AdvanceAsync(FromMinutes(5));
+
+        Assert.Equal(WorkflowState.Succeeded, await run.StateAsync());
+        Assert.Equal(["book a"], cluster.Effects().Done);
+    }
+
+    private static Task BookAsync(WorkflowContext wf, string hotel)
+    {
+        var (book, cancel) = ($"book {hotel}", $"cancel {hotel}");
+        return wf.CallAsync((Tools t) => t.Note(book, null), undo: t => t.Note(cancel, null));
+    }
+}
