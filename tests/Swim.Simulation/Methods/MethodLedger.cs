@@ -37,6 +37,9 @@ internal sealed class MethodLedger
     /// <summary>True if steps and decisions are so short that planners prefer to run them in their own process.</summary>
     public bool HasShortHandlers { get; init; }
 
+    /// <summary>True if the workers are those of version 0.7, which leave the effects of abandoned calls to an operator.</summary>
+    public bool HasOldWorkers { get; set; }
+
     /// <summary>Called with each finished run that is about to be deleted, which is the last chance to check it.</summary>
     public Action<SubmittedRun>? BeforeDeletion { get; set; }
 

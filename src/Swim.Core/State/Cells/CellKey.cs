@@ -339,6 +339,17 @@ internal enum CellKind : byte
     /// handler's name and of the paths.
     /// </summary>
     HandlerMarks = 0x9B,
+
+    /// <summary>
+    /// A set element of a top-level workflow with the winner of a race in its tree, whose losers are compensated. The subkey is (both
+    /// halves of the ID of the race's child, element).
+    /// </summary>
+    RaceWinner = 0xA6,
+
+    /// <summary>
+    /// A set element of a workflow method's run that records that a failed signal has its dead letter. The subkey is the wait's step.
+    /// </summary>
+    SignalReported = 0xA7,
 }
 
 /// <summary>Specifies how two values of the same cell are merged.</summary>

@@ -47,6 +47,7 @@ class Attempt:
         self._lock = threading.Lock()
         self._task: asyncio.Task[None] | None = None
         self._is_awaiting = False
+        self._is_cancelled = False
         self._context = Context(
             handler=assignment.tool,
             namespace=assignment.namespace,
@@ -76,8 +77,9 @@ class Attempt:
     def cancel(self, reason: str) -> bool:
         """Asks the handler to stop. Returns False if it has finished or was already asked."""
         with self._lock:
-            if self.outbox.has_ended or self._context.cancelled:
+            if self.outbox.has_ended or self._is_cancelled:
                 return False
+            self._is_cancelled = True
             self._context.cancel_reason = reason
         self._context._woken.set()
         if self._task:
@@ -151,6 +153,9 @@ class Attempt:
         if size > _OUTPUT_BYTES_MAX:
             message = f"The result has {size} bytes, and {_OUTPUT_BYTES_MAX} are allowed. Store it elsewhere, and return a reference."
             self._report(PermanentError(message, code="RESULT_TOO_LARGE"))
+        elif self._context._has_seen_cancellation:
+            # The work may be incomplete. Only the node knows whether the stop counts as an interruption, a timeout or a cancellation.
+            self.outbox.end_unfinished("" if workflow else output, self._assignment.checkpoint_json)
         elif workflow:
             self.outbox.end("workflow", workflow)
         else:

@@ -9,7 +9,7 @@ import { show, truncate } from '../util/text.js';
 import type { JobContext } from './context.js';
 import type { Handler } from './handler.js';
 import type { Outcome, StopReason, Update } from './messages.js';
-import { outcomeOfError, outcomeOfResult, STOPPED, TEXT_MAX } from './outcome.js';
+import { outcomeOfError, outcomeOfResult, STOPPED, TEXT_MAX, unfinished } from './outcome.js';
 import { Throttle } from './throttle.js';
 
 const CHECKPOINT_BYTES_MAX = 32 << 10;
@@ -33,6 +33,8 @@ export class Attempt {
   readonly #host: AttemptHost;
   readonly #stop = new AbortController();
   readonly #throttle = new Throttle((update) => { this.#host.send(update); });
+  #wasSignalRead = false;
+  #hasCheckpointAdvanced = false;
 
   constructor(assignment: Assignment, host: AttemptHost) {
     this.#assignment = assignment;
@@ -54,7 +56,8 @@ export class Attempt {
       if (decide) throw new PermanentError(`${tool} was called as a workflow method, but only .NET workers can run workflow methods.`);
       const run = () => handler.run(parseArguments(argumentsJson) as never, this.#createContext());
       const labels = this.#assignment.headers[LABELS_HEADER];
-      return outcomeOfResult(await currentJob.run({ workflowId, namespace, labels }, run), tool);
+      const outcome = outcomeOfResult(await currentJob.run({ workflowId, namespace, labels }, run), tool);
+      return this.#wasSignalRead && this.#isStopped() ? unfinished(outcome, this.#hasCheckpointAdvanced) : outcome;
     } catch (thrown) {
       this.#host.poll();
       const outcome = outcomeOfError(thrown, { isStopped: this.#isStopped(), isShuttingDown: this.#host.isStopping() });
@@ -81,6 +84,8 @@ export class Attempt {
     const [task, host, throttle, { signal }] = [this.#assignment, this.#host, this.#throttle, this.#stop];
     const textOf = (value: unknown) => truncate(typeof value === 'string' ? value : inspect(value), TEXT_MAX);
     let { checkpointJson } = task;
+    const onSignalRead = () => { this.#wasSignalRead = true; };
+    const onCheckpoint = () => { this.#hasCheckpointAdvanced = checkpointJson !== task.checkpointJson; };
     return {
       id: task.workflowId,
       taskId: task.taskId,
@@ -94,6 +99,7 @@ export class Attempt {
       traceparent: task.traceparent || undefined,
       tracestate: task.tracestate || undefined,
       get signal() {
+        onSignalRead();
         host.poll();
         return signal;
       },
@@ -108,6 +114,7 @@ export class Attempt {
           throw new PermanentError(message, { code: 'CHECKPOINT_TOO_LARGE' });
         }
         throttle.put({ case: 'checkpointJson', value: (checkpointJson = json) });
+        onCheckpoint();
       },
       progress(fraction: unknown, message = '') {
         if (typeof fraction !== 'number') throw new TypeError(`Progress must be a number from 0 to 1, but it is ${show(fraction)}.`);

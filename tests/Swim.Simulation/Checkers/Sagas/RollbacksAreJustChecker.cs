@@ -56,6 +56,14 @@ internal sealed class RollbacksAreJustChecker(Simulator simulator) : IChecker, I
             return hasFailed ? null : $"has begun the rollback of the request of step {request.Number}, which has not failed, in";
         }
 
+        if (root.Method is not null && root.Effects?.Find(saga) is { IsOfLosers: true } losers)
+        {
+            var call = root.FindRelative(losers.Effects.First().Source!.Workflow)?.ParentStep;
+            return call is { State: StepState.Stopped or StepState.Failed } or { IsUnused: true }
+                ? null
+                : $"has begun the rollback of saga {saga:x}, whose call was not abandoned, in";
+        }
+
         var deciding = root.Tree().FirstOrDefault(cells => (cells.Lineage?.Saga ?? 0) == saga && !IsSuperseded(cells));
         var isDue = deciding is null ? Owners.StateOf(root).Rules.HasMainEnded
             : Owners.StateOf(deciding) is { HasFailed: true } or { Rules: { HasMainEnded: true, Main.NotNeeded: > 0 } };
