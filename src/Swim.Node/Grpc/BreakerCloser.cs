@@ -5,7 +5,6 @@ using Swim.Node.Calls;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
 using Swim.V1;
-using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Node.Grpc;
 
@@ -17,14 +16,12 @@ internal sealed class BreakerCloser(NodeParts parts, ServerCallContext context)
     private const string NoResponse = "It did not respond. Try again.";
     private const string Down = "It is down or unreachable. If it restarts, its circuit breakers are closed.";
 
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
-
     public async Task<CloseBreakerResponse> CloseAsync(CloseBreakerRequest request)
     {
         var local = Authorize(request);
-        var peers = parts.Members.Where(member =>
-            !request.Local && member.Id != parts.Self && member.State != Core.Membership.MemberState.Left);
-        var members = await Task.WhenAll([CloseHereAsync(local), .. peers.Select(peer => CloseOnAsync(peer, local))]).ConfigureAwait(false);
+        var here = CloseHereAsync(local);
+        var others = request.Local ? [] : await CloseOnOthersAsync(local).ConfigureAwait(false);
+        MemberBreaker[] members = [await here.ConfigureAwait(false), .. others];
         var missed = members.Where(static member => member.Problem.Length > 0).ToList();
         var response = new CloseBreakerResponse
         {
@@ -61,7 +58,7 @@ internal sealed class BreakerCloser(NodeParts parts, ServerCallContext context)
         try
         {
             var previous = await parts.State.CloseBreakersAsync(request.Namespace, request.Category)
-                .WaitAsync(CallTimeout, context.CancellationToken).ConfigureAwait(false);
+                .WaitAsync(MemberFanOut.CallTimeout, context.CancellationToken).ConfigureAwait(false);
             if (previous is null) throw CoreCalls.NotAccepted(parts);
             result.Found = previous.Count > 0;
             result.Closed = previous.Exists(static breaker => breaker.State != BreakerState.Closed);
@@ -75,23 +72,10 @@ internal sealed class BreakerCloser(NodeParts parts, ServerCallContext context)
         return result;
     }
 
-    private async Task<MemberBreaker> CloseOnAsync(MemberRecord member, CloseBreakerRequest request)
-    {
-        if (!member.IsLive) return Missed(member, Down);
-        try
-        {
-            using var call = new Cluster.ClusterClient(parts.InvokerOf(member))
-                .CloseBreakerAsync(request, null, DateTime.UtcNow + CallTimeout, context.CancellationToken);
-            // Check the ID, because another node may have taken over the member's address.
-            return (await call.ConfigureAwait(false)).Members.FirstOrDefault(result => result.NodeId == $"{member.Id}")
-                ?? Missed(member, NoResponse);
-        }
-        catch (RpcException)
-        {
-            return Missed(member, NoResponse);
-        }
-    }
+    private Task<MemberBreaker[]> CloseOnOthersAsync(CloseBreakerRequest request) => MemberFanOut.AskOthersAsync<MemberBreaker>(
+        parts, async (cluster, options) => (await cluster.CloseBreakerAsync(request, options).ConfigureAwait(false)).Members,
+        static result => result.NodeId, Missed, context.CancellationToken);
 
-    private static MemberBreaker Missed(MemberRecord member, string problem) =>
-        new() { NodeId = $"{member.Id}", Name = member.Meta.Name, Problem = problem };
+    private static MemberBreaker Missed(MemberRecord member, MemberMiss miss) =>
+        new() { NodeId = $"{member.Id}", Name = member.Meta.Name, Problem = miss == MemberMiss.Down ? Down : NoResponse };
 }

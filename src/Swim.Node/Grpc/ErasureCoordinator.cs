@@ -3,7 +3,6 @@ using Swim.Core.Membership;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
 using Swim.V1;
-using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Node.Grpc;
 
@@ -14,16 +13,14 @@ internal sealed class ErasureCoordinator(NodeParts parts, ServerCallContext cont
     private const string Down = "It is down or unreachable. Start it, or remove it and wipe its disk.";
     private const string TooOld = "Its release can't erase data. Upgrade it.";
 
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
-
     public async Task<EraseDeletedResponse> EraseAsync(EraseDeletedRequest request)
     {
         ApiCall.Of(context)?.RequireUserUnless(request.Local);
         RequestText.Check("request_id", request.RequestId);
         var id = request.RequestId.Length > 0 ? request.RequestId : Guid.NewGuid().ToString("N");
-        var peers = parts.Members.Where(member =>
-            !request.Local && member.Id != parts.Self && member.State != Core.Membership.MemberState.Left);
-        var members = await Task.WhenAll([EraseHereAsync(id), .. peers.Select(peer => EraseOnAsync(peer, id))]).ConfigureAwait(false);
+        var here = EraseHereAsync(id);
+        var others = request.Local ? [] : await EraseOnOthersAsync(id).ConfigureAwait(false);
+        MemberErasure[] members = [await here.ConfigureAwait(false), .. others];
         return new EraseDeletedResponse
         {
             RequestId = id,
@@ -32,8 +29,13 @@ internal sealed class ErasureCoordinator(NodeParts parts, ServerCallContext cont
         };
     }
 
-    private static MemberErasure Missed(MemberRecord member, string problem) =>
-        new() { NodeId = $"{member.Id}", Name = member.Meta.Name, InProgress = problem == NoResponse, Problem = problem };
+    private static MemberErasure Missed(MemberRecord member, MemberMiss miss) => new()
+    {
+        NodeId = $"{member.Id}",
+        Name = member.Meta.Name,
+        InProgress = miss == MemberMiss.NoResponse,
+        Problem = miss switch { MemberMiss.Down => Down, MemberMiss.TooOld => TooOld, _ => NoResponse },
+    };
 
     private async Task<MemberErasure> EraseHereAsync(string id)
     {
@@ -41,7 +43,8 @@ internal sealed class ErasureCoordinator(NodeParts parts, ServerCallContext cont
         try
         {
             var progress = await parts.State.InspectRingAsync((_, replica) => replica.RequestErasure(id))
-                .WaitAsync(CallTimeout, context.CancellationToken).ConfigureAwait(false) ?? throw CoreCalls.NotAccepted(parts);
+                .WaitAsync(MemberFanOut.CallTimeout, context.CancellationToken).ConfigureAwait(false)
+                ?? throw CoreCalls.NotAccepted(parts);
             (result.InProgress, result.Problem) = (!progress.IsFinished, progress.Problem);
         }
         catch (TimeoutException)
@@ -52,22 +55,9 @@ internal sealed class ErasureCoordinator(NodeParts parts, ServerCallContext cont
         return result;
     }
 
-    private async Task<MemberErasure> EraseOnAsync(MemberRecord member, string id)
-    {
-        if (!member.IsLive) return Missed(member, Down);
-        try
-        {
-            using var call = new Cluster.ClusterClient(parts.InvokerOf(member))
-                .EraseDeletedAsync(new() { RequestId = id, Local = true }, null, DateTime.UtcNow + CallTimeout, context.CancellationToken);
-            // Check the ID, because another node may have taken over the member's address.
-            return (await call.ConfigureAwait(false)).Members.FirstOrDefault(result => result.NodeId == $"{member.Id}")
-                ?? Missed(member, NoResponse);
-        }
-        catch (RpcException failure)
-        {
-            // An older node requires a user's token for a method that it doesn't know.
-            var isUnknown = failure.StatusCode is StatusCode.Unimplemented or StatusCode.Unauthenticated or StatusCode.PermissionDenied;
-            return Missed(member, isUnknown ? TooOld : NoResponse);
-        }
-    }
+    private Task<MemberErasure[]> EraseOnOthersAsync(string id) => MemberFanOut.AskOthersAsync<MemberErasure>(
+        parts,
+        async (cluster, options) =>
+            (await cluster.EraseDeletedAsync(new() { RequestId = id, Local = true }, options).ConfigureAwait(false)).Members,
+        static result => result.NodeId, Missed, context.CancellationToken);
 }
