@@ -86,6 +86,20 @@ public sealed class TextSearchTests
     }
 
     [Fact]
+    public void A_header_that_release_0_7_left_out_of_an_archived_row_is_found()
+    {
+        var cluster = new SealingCluster();
+        var headers = Enumerable.Range(0, 12).Select(static index => $"\"a{index:D2}\":\"{new string('x', 250)}\",");
+        var id = Submit(cluster, 1, Succeeds, otherHeaders: string.Concat(headers));
+        cluster.Run(5);
+        Assert.Equal(1, cluster[0].History.Workflows);
+        RewriteSearchableValues(cluster, static values => values[..values.IndexOf("a09: ", StringComparison.Ordinal)]);
+
+        Assert.Equal([id], Search(cluster, 0, All with { Text = "tenant: shop-1" }, out _));
+        Assert.Empty(Search(cluster, 0, All with { Text = "tenant: shop-2" }, out _));
+    }
+
+    [Fact]
     public void A_search_is_incomplete_if_it_needs_an_archive_entry_that_is_damaged()
     {
         var cluster = new SealingCluster();
@@ -98,7 +112,9 @@ public sealed class TextSearchTests
     }
 
     // Rewrites the history files as release 0.6 wrote them.
-    private static void RemoveSearchableValues(SealingCluster cluster)
+    private static void RemoveSearchableValues(SealingCluster cluster) => RewriteSearchableValues(cluster, static _ => null);
+
+    private static void RewriteSearchableValues(SealingCluster cluster, Func<string, string?> rewrite)
     {
         cluster.Nodes[0].Crash(losesPower: false);
         var disk = new HistoryDisk(cluster.Nodes[0].Disk, 0);
@@ -108,7 +124,8 @@ public sealed class TextSearchTests
             var rows = Enum.GetValues<SectionKind>().SelectMany(kind => new RowReader(disk, all, kind).ReadRows(BucketSet.All()));
             foreach (var row in rows.OrderBy(static row => row.EntryOrdinal))
             {
-                var older = row with { Details = CellPayloads.Write((row.ReadDetails() with { Values = null }).Write) };
+                var details = row.ReadDetails();
+                var older = row with { Details = CellPayloads.Write((details with { Values = rewrite(details.Values!) }).Write) };
                 content.Add(disk.ReadEntry(new ArchiveAddress(row.Bucket, file, row.EntryOrdinal))!.Cells, [older]);
             }
 
@@ -127,7 +144,8 @@ public sealed class TextSearchTests
     }
 
     // The long first argument keeps the email address out of the summary that lists show.
-    private static WorkflowId Submit(SealingCluster cluster, int job, string document, int filler = 300, string sensitive = "")
+    private static WorkflowId Submit(
+        SealingCluster cluster, int job, string document, int filler = 300, string sensitive = "", string otherHeaders = "")
     {
         var (key, definition) = ($"order/{job:D4}", Submission("", document).Definition);
         var input = Encoding.UTF8.GetBytes(
@@ -137,7 +155,8 @@ public sealed class TextSearchTests
         {
             Options = new SubmissionOptions
             {
-                Headers = Encoding.UTF8.GetBytes($$"""{"swim-sensitive":"{{sensitive}}","tenant":"shop-{{job % 7}}"}"""),
+                Headers = Encoding.UTF8.GetBytes(
+                    $"{{{otherHeaders}\"swim-sensitive\":\"{sensitive}\",\"tenant\":\"shop-{job % 7}\"}}"),
             },
         }));
         return id;

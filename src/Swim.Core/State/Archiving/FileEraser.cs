@@ -118,6 +118,11 @@ internal sealed class FileEraser(
             yield return "Its data directory has 'damaged-' or 'aside-' files, which Swim doesn't rewrite. Delete them manually.";
         if (store.Buckets.Any(static bucket => bucket.Tombstones.QuarantinedCells.Count > 0))
             yield return "It has quarantined workflows, which Swim doesn't erase. To remove them, replace the node with an empty one.";
+        if (store.Resources.QuarantinedRoots.Count > 0)
+        {
+            yield return "It has set aside workflows that made it hang, and no filter finds them. "
+                + $"Delete them by ID, starting with {store.Resources.QuarantinedRoots.Min}.";
+        }
     }
 
     private sealed record Erasure(string Id, IEnumerator<ErasureProgress> Steps)

@@ -30,6 +30,12 @@ internal static class SearchableValues
         return text?.ToString() ?? "";
     }
 
+    /// <summary>
+    /// Returns true if stored values may lack some headers. Release 0.7 added no header beyond <see cref="LengthMax"/> characters of them.
+    /// </summary>
+    public static bool MayLackHeaders(string values) => values.Split(Separator).SkipLast(1).Reverse()
+        .TakeWhile(static value => value.Contains(": ", StringComparison.Ordinal)).Sum(static header => header.Length + 1) >= LengthMax;
+
     /// <summary>Escapes the character that separates the values. A search's text must be escaped too, so that it can't match one.</summary>
     public static string EscapeSeparator(string text) => text.Replace("\0", @"\u0000", StringComparison.Ordinal);
 

@@ -1,6 +1,7 @@
 using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.State;
 
@@ -83,14 +84,18 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
     {
         try
         {
-            if (IsPastEnd(new ListPlace(reader.Section.NewestByBlock[0], default)) || !MayMatch(reader) || reader.HasSearchableValues())
-                return [];
+            if (IsPastEnd(new ListPlace(reader.Section.NewestByBlock[0], default)) || !MayMatch(reader)) return [];
+
+            // Looking for rows that lack some headers takes a second pass, which only a search for a header's name pays for.
+            var hasValues = reader.HasSearchableValues();
+            if (hasValues && !List.Text.Contains(':')) return [];
 
             // The input and headers of a child workflow aren't searched.
             return
             [
                 .. reader.ReadRows(ServedBuckets, Newest, first => IsPastEnd(new ListPlace(first, default)), null)
                     .TakeWhile(row => !IsPastEnd(row.ListPosition))
+                    .Where(row => !hasValues || MayLackHeaders(row))
                     .Where(row => !row.Kind.IsChild && MatchesOutline(row) && MatchesDetails(row, row.ReadDetails())).Take(countMax),
             ];
         }
@@ -111,6 +116,9 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
     }
 
     protected override ArchiveSearchResult Execute(HistoryDisk disk) => Search(disk);
+
+    private static bool MayLackHeaders(in HistoryRow row) =>
+        row.Details.Length >= SearchableValues.LengthMax && SearchableValues.MayLackHeaders(row.ReadDetails().Values ?? "");
 
     private bool MayMatch(RowReader reader) =>
         reader.Kinds.Any(kind => List.Matches(kind)) && reader.MayHaveLabels(List.Search?.Labels ?? []);

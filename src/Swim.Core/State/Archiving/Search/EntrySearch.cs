@@ -4,8 +4,8 @@ using Swim.Core.Contract;
 namespace Swim.Core.State;
 
 /// <summary>
-/// The outcome of searching the archive entries of workflows whose rows have no searchable values, because release 0.6 or an earlier one
-/// wrote them. <c>End</c> is the last position that was searched, or null for the end of the list.
+/// The outcome of searching the archive entries of workflows whose rows lack searchable values, because a release before 0.8 wrote
+/// them. <c>End</c> is the last position that was searched, or null for the end of the list.
 /// </summary>
 internal sealed record EntrySearch(HashSet<ListPlace> Matches, HashSet<HistoryFile> DamagedFiles, ListPlace? End)
 {
