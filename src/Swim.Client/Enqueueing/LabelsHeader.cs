@@ -13,11 +13,9 @@ internal static class LabelsHeader
     public static IReadOnlyDictionary<string, string> Strip(IReadOnlyDictionary<string, string> headers) =>
         headers.ContainsKey(Name) ? headers.Where(static header => header.Key != Name).ToDictionary() : headers;
 
-    /// <summary>Adds the labels of the running attempt, unless the headers would then exceed their limits.</summary>
+    /// <summary>Adds the labels of the running attempt. They don't count toward the limits of the other headers.</summary>
     public static void Inherit(MapField<string, string> headers, TaskContext? attempt)
     {
-        if (attempt?.InheritedLabels is not { } labels) return;
-        headers[Name] = labels;
-        if (!HeaderRules.AreWithinLimits(headers!)) headers.Remove(Name);
+        if (attempt?.InheritedLabels is { } labels) headers[Name] = labels;
     }
 }

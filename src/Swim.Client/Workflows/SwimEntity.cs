@@ -46,7 +46,13 @@ public sealed class SwimEntity
         if (!method.IsWorkflow)
             throw new ArgumentException($"{method.Name} is a handler. An entity needs a method that is marked with [SwimWorkflow].");
         if (await _client.FindAsync(Key, _options.Namespace, cancel).ConfigureAwait(false) is not { } newest)
-            return await JobCalls.CreateSubmission(_client, _start, _options).StartAsync(_client, cancel).ConfigureAwait(false);
+        {
+            // An entity may serve many customers. With the labels of its first caller, erasing that customer would delete it.
+            var submission = JobCalls.CreateSubmission(_client, _start, _options);
+            submission.Request.Headers.Remove(Enqueueing.LabelsHeader.Name);
+            return await submission.StartAsync(_client, cancel).ConfigureAwait(false);
+        }
+
         await CheckHolderAsync(newest.Id, method, cancel).ConfigureAwait(false);
         return newest;
     }

@@ -145,9 +145,9 @@ internal static class JobMapping
     {
         if (headers.Count == 0) return [];
         var pairs = NormalizeSensitiveHeader([.. headers]);
-        var bytes = pairs.Sum(static header => (long)Encoding.UTF8.GetByteCount(header.Key) + Encoding.UTF8.GetByteCount(header.Value));
-        if (headers.Count > HeadersMax || bytes > SubmissionOptions.HeaderBytesMax)
+        if (StepHeaders.Encode(pairs) is not { } json)
         {
+            var bytes = pairs.Sum(static header => (long)Encoding.UTF8.GetByteCount(header.Key) + Encoding.UTF8.GetByteCount(header.Value));
             throw ApiErrors.Invalid($"There are {headers.Count} headers of {bytes} bytes; the limit is {HeadersMax} headers of "
                 + $"{SubmissionOptions.HeaderBytesMax} bytes together. Pass large values as arguments.");
         }
@@ -155,9 +155,7 @@ internal static class JobMapping
         if (Array.Find(pairs, static header => !IsHeaderName(header.Key)).Key is { } invalidName)
             throw ApiErrors.Invalid(
                 $"The header '{DocumentPath.Shorten(invalidName)}' needs a name of 1 to {HeaderNameLengthMax} characters in one line.");
-        var buffer = CanonicalBuffer.Rent();
-        buffer.TextMap(pairs);
-        return buffer.Finish();
+        return json;
     }
 
     private static bool IsHeaderName(string name) => name.Length is > 0 and <= HeaderNameLengthMax && !ControlCharacters.AreIn(name);

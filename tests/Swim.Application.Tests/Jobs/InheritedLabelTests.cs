@@ -40,7 +40,7 @@ public sealed class InheritedLabelTests
     }
 
     [Fact]
-    public async Task Full_headers_and_a_malformed_header_do_not_fail_a_job()
+    public async Task Full_headers_and_a_malformed_header_lose_no_label()
     {
         await using var cluster = Clusters.Mailing(out var journal, static swim => swim.AddTasks<Orders>());
 
@@ -50,9 +50,37 @@ public sealed class InheritedLabelTests
         await cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
 
         Assert.Contains("write ada packed", journal.Lines);
+        Assert.Equal(["pack", "write"], await NamesOfAsync(cluster.Client, "customer=42"));
         var mail = Assert.Single((await cluster.Client.ListAsync(new() { NamePrefix = "mail:send" })).Workflows);
         Assert.Equal(["good"], mail.Labels.Keys);
     }
+
+    [Fact]
+    public async Task A_label_that_overrides_an_inherited_one_is_passed_on_instead()
+    {
+        await using var cluster = Clusters.Mailing(out _, static swim => swim.AddTasks<Orders>());
+
+        await cluster.Client.EnqueueAsync<Orders>(o => o.Delegate(), OfCustomer);
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(["delegate"], await NamesOfAsync(cluster.Client, "customer=42"));
+        Assert.Equal(["pack", "send", "write"], await NamesOfAsync(cluster.Client, "customer=43"));
+    }
+
+    [Fact]
+    public async Task An_entity_does_not_inherit_from_its_first_caller()
+    {
+        await using var cluster = Clusters.Mailing(out _, static swim => swim.AddTasks<Orders>().AddWorkflows<Stock>());
+
+        await cluster.Client.EnqueueAsync<Orders>(o => o.Reserve(), OfCustomer);
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(2, (await cluster.Client.ListAsync(new() { NamePrefix = "stock" })).Workflows.Count);
+        Assert.Equal(["reserve", "take"], await NamesOfAsync(cluster.Client, "customer=42"));
+    }
+
+    private static async Task<IEnumerable<string>> NamesOfAsync(SwimClient client, string label) =>
+        (await client.ListAsync(new() { Labels = { label } })).Workflows.Select(static run => run.Name.Split(':')[^1]).Order();
 
     private static Dictionary<string, string> Labels(string name, string value) => new() { [name] = value };
 
@@ -69,8 +97,33 @@ public sealed class InheritedLabelTests
         [SwimTask("labeled:pack")]
         public async Task Pack() => await client.EnqueueAsync<Mailer>(m => m.Write(new Letter("ada", "packed")));
 
+        [SwimTask("labeled:delegate")]
+        public async Task Delegate()
+        {
+            var pack = await client.EnqueueAsync<Orders>(o => o.Pack(), new JobOptions { Labels = Labels("customer", "43") });
+            await client.EnqueueAsync<Mailer>(m => m.Send(1), new JobOptions { After = pack.Id });
+        }
+
+        [SwimTask("labeled:reserve")]
+        public async Task Reserve()
+        {
+            await client.Entity("apples", (Stock s) => s.RunAsync()).SignalAsync(Stock.Taken, 1);
+            await client.EnqueueAsync<Stock>(s => s.TakeAsync());
+        }
+
         [SwimTask("labeled:alert")]
         public void Alert(JobFailure failure) => journal.Add(failure.Name);
+    }
+
+    public sealed class Stock(WorkflowContext wf)
+    {
+        public static readonly SwimEvent<int> Taken = new("taken");
+
+        [SwimWorkflow("stock")]
+        public async Task RunAsync() => await wf.WaitForAsync(Taken);
+
+        [SwimWorkflow("take")]
+        public async Task TakeAsync() => await wf.Entity("pears", (Stock s) => s.RunAsync()).SignalAsync(Taken, 1);
     }
 
     public sealed class Shipping(WorkflowContext wf)

@@ -38,9 +38,18 @@ internal static class StepHeaders
     public static byte[]? With(ReadOnlyMemory<byte> headers, string name, string value) =>
         Encode([.. headers.IsEmpty ? [] : PairsOf(headers).Where(header => header.Key != name), new(name, value)]);
 
-    /// <summary>Returns the headers that a step passes on to the recipient of its message.</summary>
+    /// <summary>Removes one header.</summary>
+    public static ReadOnlyMemory<byte> Without(ReadOnlyMemory<byte> headers, string name) =>
+        PairsOf(headers).Where(header => header.Key != name).ToArray() is [_, ..] others
+            ? Encode(others) ?? headers
+            : ReadOnlyMemory<byte>.Empty;
+
+    /// <summary>
+    /// Returns the headers that a step passes on to the recipient of its message. Inherited labels are left out, because only some
+    /// recipients get them.
+    /// </summary>
     public static ReadOnlyMemory<byte> OfMessage(WorkflowCells run, Step step, ReadOnlyMemory<byte> own) =>
-        Merge(OfRequest(run, step) is { IsEmpty: false } request ? request : run.Headers, own);
+        Merge(InheritedLabels.RemoveFrom(OfRequest(run, step) is { IsEmpty: false } request ? request : run.Headers), own);
 
     // If both together exceed the limits, the inherited headers are dropped. A handler couldn't pass them on to a job otherwise.
     private static ReadOnlyMemory<byte> Merge(ReadOnlyMemory<byte> inherited, ReadOnlyMemory<byte> overriding)
@@ -49,14 +58,26 @@ internal static class StepHeaders
         return Encode([.. PairsOf(overriding).UnionBy(PairsOf(inherited), static header => header.Key)]) ?? overriding;
     }
 
-    // Returns null if the headers exceed the limits.
-    private static byte[]? Encode(KeyValuePair<string, string>[] headers)
+    private static bool AreWithinLimits(KeyValuePair<string, string>[] headers)
     {
-        var bytes = headers.Sum(static header => Encoding.UTF8.GetByteCount(header.Key) + Encoding.UTF8.GetByteCount(header.Value));
-        if (headers.Length > SubmissionOptions.HeadersMax || bytes > SubmissionOptions.HeaderBytesMax) return null;
+        var (count, bytes) = (0, 0L);
+        foreach (var (name, value) in headers)
+        {
+            var size = Encoding.UTF8.GetByteCount(value);
+            if (name != InheritedLabels.Header) (count, bytes) = (count + 1, bytes + Encoding.UTF8.GetByteCount(name) + size);
+            else if (size > InheritedLabels.BytesMax) return false;
+        }
+
+        return count <= SubmissionOptions.HeadersMax && bytes <= SubmissionOptions.HeaderBytesMax;
+    }
+
+    /// <summary>Encodes headers for storage. Returns null if they exceed the limits.</summary>
+    public static byte[]? Encode(KeyValuePair<string, string>[] headers)
+    {
+        if (!AreWithinLimits(headers)) return null;
         var buffer = CanonicalBuffer.Rent();
         buffer.TextMap(headers);
-        return buffer.Finish();
+        return buffer.Finish() is { Length: <= SubmissionOptions.HeaderJsonBytesMax } json ? json : null;
     }
 
     public static IEnumerable<KeyValuePair<string, string>> PairsOf(ReadOnlyMemory<byte> json) =>
