@@ -168,7 +168,10 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         var space = NamespaceOf(request.Namespace, context);
         Check("key", request.Key);
         if (request.Key.Length == 0) throw ApiErrors.Invalid("key is missing: give the idempotency key of the submissions.");
-        var principal = ApiCall.Of(context)?.ActOn($"key {request.Key}");
+
+        // A key can contain personal data, and an erasure doesn't rewrite the audit trail.
+        var keyHash = System.Security.Cryptography.SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(request.Key));
+        var principal = ApiCall.Of(context)?.ActOn($"key sha256:{Convert.ToHexStringLower(keyHash)}");
         var pending = request.CallId.Length > 0
             ? SendCancelAsync(JobMapping.CallOf(request.CallId), request.CallIsNew)
             : CallIdGenerator.SendWithNewIdAsync(node, SendCancelAsync);
