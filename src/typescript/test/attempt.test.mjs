@@ -20,7 +20,7 @@ test('a job that a handler enqueues under a reusable key names its caller', asyn
   assert.equal(callerIn(''), '');
 });
 
-test('a job that a handler enqueues inherits the labels, unless its headers are full', async () => {
+test('a job that a handler enqueues inherits the labels, even if its headers are full', async () => {
   const inherited = (headers) => jobRequest('a:next', {}, { headers }, '').headers['swim-labels'] ?? null;
   const first = handler('a:first', (_, context) => [context.headers, inherited({}), inherited({ a: 'x'.repeat(4090) })]);
   const headers = { 'swim-labels': 'customer=42' };
@@ -28,6 +28,27 @@ test('a job that a handler enqueues inherits the labels, unless its headers are 
 
   const outcome = await new Attempt(assignment, { logger: console, isStopping: () => false, send() {}, poll() {} }).run(first);
 
-  assert.deepEqual(JSON.parse(outcome.value), [{}, 'customer=42', null]);
+  assert.deepEqual(JSON.parse(outcome.value), [{}, 'customer=42', 'customer=42']);
   assert.equal(inherited({}), null);
+});
+
+test("the application's log has the frames of a sensitive handler's error, but no messages", async () => {
+  const logged = [];
+  const host = { logger: { warn: (text) => logged.push(text) }, isStopping: () => false, send() {}, poll() {} };
+  const fail = ({ token }) => { throw new TypeError(`Rejected\n    at ${token}`, { cause: new Error(token, { cause: token }) }); };
+  const assignment = { tool: 'a:reset', workflowId: 'id-1', argumentsJson: '{"token":"hush"}', checkpointJson: '', headers: {} };
+
+  await new Attempt(assignment, host).run(handler('a:reset', { sensitive: ['token'] }, fail));
+  await new Attempt({ ...assignment, headers: { 'swim-sensitive': 'token' } }, host).run(handler('a:reset', fail));
+  await new Attempt(assignment, host).run(handler('a:reset', fail));
+
+  assert.deepEqual(logged.map((text) => text.includes('hush')), [false, false, true]);
+  assert.match(logged[0], /TypeError\n {4}at .*attempt\.test\.mjs[^]*Caused by: Error/);
+});
+
+test('a job has the marks of its handler and its caller', () => {
+  const reset = handler('a:reset', { sensitive: ['token'] }, () => {});
+
+  assert.equal(jobRequest(reset, {}, { headers: { 'swim-sensitive': 'pin' } }, '').headers['swim-sensitive'], 'pin,token');
+  assert.throws(() => handler('a:reset', { sensitive: 'token' }, () => {}), /an array of names/);
 });

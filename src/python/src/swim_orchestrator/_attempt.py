@@ -20,14 +20,15 @@ from ._json_reader import Mismatch
 from ._json_writer import write_json
 from ._messages import Message
 from ._outbox import Outbox, truncate
+from ._sensitive import HEADER, describe_without_values
 
 SHUTDOWN = "SHUTDOWN"
 
 _OUTPUT_BYTES_MAX = 2 << 20
 _TRACEBACK_LENGTH_MAX = 8_000
 
-# These headers control failure reports and inherited labels. A handler must not copy them to other jobs.
-_INTERNAL_HEADERS = ("swim-from-report", "swim-report-limit", "swim-labels")
+# These headers control failure reports, inherited labels and masking. A handler must not copy them to other jobs.
+_INTERNAL_HEADERS = ("swim-from-report", "swim-report-limit", "swim-labels", HEADER)
 
 # The task IDs of jobs and of the steps of workflow methods. During a deployment, another worker may be able to read their arguments.
 _TASKS_THAT_RETRY_MISMATCHES = ("swim-job", "swim-step")
@@ -44,6 +45,7 @@ class Attempt:
         self._assignment = assignment
         self._handler = handler
         self._executor = executor
+        self._has_sensitive_values = bool(assignment.headers.get(HEADER) or (handler and handler._sensitive))
         self._lock = threading.Lock()
         self._task: asyncio.Task[None] | None = None
         self._is_awaiting = False
@@ -168,7 +170,8 @@ class Attempt:
         elif reason == SHUTDOWN or (reason and not isinstance(error, TaskError)):
             self.outbox.end("stopped", True)
             if not isinstance(error, Cancelled | asyncio.CancelledError):
-                _log.info("%s raised %s after its cancellation.", self._context.handler, type(error).__name__, exc_info=error)
+                text, details = self._loggable(error, _text_of(error), error)
+                _log.info("%s raised %s after its cancellation: %s", self._context.handler, type(error).__name__, text, exc_info=details)
         else:
             self._report(error)
 
@@ -188,12 +191,17 @@ class Attempt:
         try:
             if details:
                 job.log("".join(traceback.format_exception(details))[-_TRACEBACK_LENGTH_MAX:], "error")
+            text, details = self._loggable(error, truncate(_text_of(error)), details)
             _log.warning(
                 "Attempt %d of %s in workflow %s failed with %s: %s",
-                job.attempt, job.handler, job.workflow_id, code or "TASK_FAILED", failure["message"], exc_info=details,
+                job.attempt, job.handler, job.workflow_id, code or "TASK_FAILED", text, exc_info=details,
             )
         finally:
             self.outbox.end("failure", failure)
+
+    def _loggable(self, error: BaseException, text: str, details: BaseException | None) -> tuple[str, BaseException | None]:
+        """Returns the text and the exception for the application's log. Error trackers would read the values from the exception too."""
+        return (describe_without_values(error), None) if self._has_sensitive_values else (text, details)
 
 
 def _text_of(error: BaseException) -> str:

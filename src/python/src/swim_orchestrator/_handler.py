@@ -35,7 +35,13 @@ class Handler(Target[T_co], Generic[P, T_co]):
     """
 
     def __init__(
-        self, name: str, function: Callable[Concatenate[Context, P], T_co], aliases: Sequence[str], task: Message, by: Mapping[str, str]
+        self,
+        name: str,
+        function: Callable[Concatenate[Context, P], T_co],
+        aliases: Sequence[str],
+        task: Message,
+        by: Mapping[str, str],
+        sensitive: Sequence[str],
     ) -> None:
         if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
             raise TypeError(f"The handler {name} is a generator. Return a list instead of using 'yield'.")
@@ -46,6 +52,7 @@ class Handler(Target[T_co], Generic[P, T_co]):
         self._parameters = Parameters(name, function)
         self._task = task
         self._by = by
+        self._sensitive = sensitive
 
     def __call__(self, job: Context, /, *args: P.args, **kwargs: P.kwargs) -> T_co:
         return self._function(job, *args, **kwargs)
@@ -57,12 +64,16 @@ class Handler(Target[T_co], Generic[P, T_co]):
         """Supplies the arguments for `enqueue` in a form that type checkers verify: `swim.enqueue(send.bind(to=address))`."""
         return Call(self, self._parameters.bind(*args, **kwargs))
 
+    @functools.cached_property
+    def _sensitive_paths(self) -> list[str]:
+        return self._parameters.sensitive_paths(self._sensitive)
+
     def _declare(self) -> Iterator[tuple[str, Message]]:
         """Yields each of the handler's names with its declaration for the node."""
         sources = {setting: self._parameters.limit_source(setting, by) for setting, by in self._by.items()}
         for name in (self.name, *self.aliases):
             alias_of = "" if name == self.name or self._task.limits.group else self.name
-            task = WorkerTask(name=name.partition(":")[2], limits={**sources, "alias_of": alias_of})
+            task = WorkerTask(name=name.partition(":")[2], limits={**sources, "alias_of": alias_of}, sensitive=self._sensitive_paths)
             task.MergeFrom(self._task)
             yield name, task
 
@@ -95,6 +106,7 @@ def handler(
     break_after: int | None = None,
     break_for: Duration | None = None,
     needs_majority: bool = False,
+    sensitive: Sequence[str] = (),
     aliases: Sequence[str] = (),
     input_schema: Mapping[str, object] | None = None,
 ) -> _Decorator:
@@ -119,6 +131,7 @@ def handler(
         break_after: The number of consecutive failures that open the circuit breaker.
         break_for: How long the circuit breaker initially stays open.
         needs_majority: Whether jobs must have majority consistency, so that they can't run on both sides of a network partition.
+        sensitive: The parameters and members of the arguments and the result to mask, such as "token" or "cards.number", or "*" for all.
         aliases: Other names to serve, such as the name before a renaming.
         input_schema: A JSON Schema. Nodes reject a submission whose arguments don't match it.
     """
@@ -128,6 +141,9 @@ def handler(
     for one in (name, *aliases):
         if not _NAME.fullmatch(one):
             raise ValueError(f"{one!r} is not the name of a handler. Write pool:task, with 1 to 64 letters, digits, '_', '-' and '.' each.")
+    marks = (sensitive,) if isinstance(sensitive, str) else tuple(sensitive)
+    if not all(isinstance(mark, str) and mark.strip() for mark in marks):
+        raise ValueError(f"{name}: sensitive is {sensitive!r}, but must be a list of names such as ['token'].")
     for setting, count in {"attempts": attempts, "concurrency": concurrency, "break_after": break_after}.items():
         if count is not None and (not isinstance(count, int) or not 0 < count < 2**31):
             raise ValueError(f"{name}: {setting} is {count!r}, but must be a positive integer or None.")
@@ -153,6 +169,6 @@ def handler(
     by = {"concurrency_by": concurrency_by or "", "rate_by": rate_by or "", "fairness_by": fairness_by or ""}
 
     def decorate(function: Callable[Concatenate[Context, P], T], /) -> Handler[P, T]:
-        return Handler(name, function, aliases, task, by)
+        return Handler(name, function, aliases, task, by, marks)
 
     return decorate

@@ -1,13 +1,21 @@
 """Inspects type hints, and describes the parameters of functions and the fields of records in one form."""
 
 import dataclasses
+import enum
 import functools
 import inspect
 import sys
 import types
 import typing
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from datetime import date, datetime, time, timedelta
+from decimal import Decimal
 from typing import Any, NamedTuple
+from uuid import UUID
+
+_SCALARS = (type(None), bool, int, float, str, bytes, Decimal, date, datetime, time, timedelta, UUID)
+_SEQUENCES = (list, tuple, set, frozenset, Sequence)
+_HINTS_MAX = 1_000
 
 
 class Member(NamedTuple):
@@ -98,6 +106,29 @@ def _fields_of(kind: Any) -> tuple[Member, ...] | None:
             if parameter.kind not in (parameter.VAR_POSITIONAL, parameter.VAR_KEYWORD)
         )
     return None
+
+
+def member_names_in(hints: list[Any]) -> set[str] | None:
+    """Returns the names of all JSON members that values with these hints can have, at any depth. Returns None if that is unknown."""
+    names: set[str] = set()
+    seen: list[Any] = []
+    pending = list(hints)
+    while pending:
+        for hint in map(unwrap, alternatives_of(pending.pop())):
+            origin = typing.get_origin(hint)
+            if hint in seen or hint in _SCALARS or hint is Ellipsis or origin is typing.Literal or isinstance(hint, enum.EnumMeta):
+                continue
+            seen.append(hint)
+            if len(seen) > _HINTS_MAX:
+                return None
+            if (fields := fields_of(hint)) is not None:
+                names.update(field.name for field in fields)
+                pending += [field.hint for field in fields]
+            elif origin in _SEQUENCES and typing.get_args(hint):
+                pending += typing.get_args(hint)
+            else:
+                return None
+    return names
 
 
 def signature_of(function: Any) -> inspect.Signature:

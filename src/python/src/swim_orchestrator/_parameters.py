@@ -3,12 +3,13 @@
 import functools
 import inspect
 import logging
-from collections.abc import Callable, Mapping
+import re
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ._context import Context
 from ._documents import ChildWorkflow
-from ._hints import Member, alternatives_of, fields_of, name_of, resolve, signature_of, unwrap
+from ._hints import Member, alternatives_of, fields_of, member_names_in, name_of, resolve, signature_of, unwrap
 from ._json_reader import Mismatch, convert, convert_members, parse_json
 from ._json_writer import members_of
 
@@ -107,6 +108,30 @@ class Parameters:
             return by
         raise ValueError(f"{self._name}: {setting} is {by!r}, which is not an argument.{self._usage()} For a header, write 'header:NAME'.")
 
+    def sensitive_paths(self, entries: Sequence[str]) -> list[str]:
+        """Returns the entries in every form in which their values can be stored. Raises ValueError for an entry that can match nothing."""
+        paths = list(entries)
+        for entry in entries:
+            self._check_sensitive(entry)
+            first, _, rest = entry.partition(".")
+            if len(self._members) != 1 or _normalized(first) != _normalized(self._members[0].name):
+                continue
+            # The only parameter can arrive without its name: as a whole value, or as the fields of its record.
+            paths.append(f"{_WHOLE_VALUE}.{rest}" if rest else _WHOLE_VALUE)
+            if self._record_fields is not None:
+                paths += [rest] if rest else [field.name for field in self._record_fields]
+        return list(dict.fromkeys(paths))
+
+    def _check_sensitive(self, entry: str) -> None:
+        result = resolve(self._signature.return_annotation, self._globals)
+        nested = None if self._rest else member_names_in([result, *(member.hint for member in self._members)])
+        # The node interprets wildcards and the other notations.
+        if nested is None or not re.fullmatch(r"[^\W\d][\w-]*(\.[^\W\d][\w-]*)*", entry):
+            return
+        known = {_normalized(name) for name in (*nested, *(member.name for member in self._members))}
+        if not known.issuperset(map(_normalized, entry.split("."))):
+            raise ValueError(f"{self._name}: sensitive has {entry!r}, which is not in its arguments or its result.{self._usage()}")
+
     def _read(self, values: Any) -> dict[str, Any]:
         if isinstance(values, dict) and list(values) == [_WHOLE_VALUE]:
             if len(self._members) == 1 and not self._rest:
@@ -165,6 +190,11 @@ class Parameters:
         if hint in (Any, object):
             return parameter.name.strip("_") in ("", "job", "context", "ctx") or "Context" in str(parameter.annotation)
         return Context in alternatives_of(hint)
+
+
+def _normalized(name: str) -> str:
+    """Returns a name as a node compares it with a sensitive one."""
+    return name.lower().replace("_", "").replace("-", "")
 
 
 def _globals_of(function: Any) -> dict[str, Any]:

@@ -16,6 +16,7 @@ from ._durations import Duration, to_milliseconds
 from ._handler import Call, Handler, Target
 from ._json_writer import members_of, write_json
 from ._messages import EnqueueJobRequest, Message, SubmitWorkflowRequest
+from ._sensitive import HEADER
 
 _DURATIONS = ("delay", "max_delay", "backoff", "max_backoff", "timeout")
 _ENUMS = {
@@ -117,6 +118,9 @@ class JobRequest:
             self._result_hint = handler._parameters.result_hint
             self._message.handler = handler.name
             self._message.aliases.extend(handler.aliases)
+            # The header masks the job even before a worker has declared the handler.
+            if handler._sensitive:
+                self._message.headers[HEADER] = ",".join(filter(None, [self._message.headers.get(HEADER), *handler._sensitive_paths]))
             if handler._task.limits.needs_majority and not self._message.consistency:
                 self._message.consistency = "majority"
         elif isinstance(handler, str):
@@ -155,11 +159,9 @@ def submit_request(document: Document, input: object, options: Mapping[str, obje
 
 
 def _inherit_labels(request: Message) -> None:
-    """Passes the running job's labels on in an internal header, unless that would exceed a node's limit of 64 headers and 4 KiB."""
+    """Passes the running job's labels on in an internal header, which doesn't count toward the limits of the other headers."""
     if (job := current.get()) and job._labels:
-        headers = {**request.headers, "swim-labels": job._labels}
-        if len(headers) <= 64 and sum(len(f"{name}{value}".encode()) for name, value in headers.items()) <= 4096:
-            request.headers["swim-labels"] = job._labels
+        request.headers["swim-labels"] = job._labels
 
 
 def _name_origin(request: Message) -> None:

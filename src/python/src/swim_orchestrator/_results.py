@@ -12,6 +12,7 @@ from ._messages import GetWorkflowRequest, Message, state_of
 
 _FINAL_STATES = ("SUCCEEDED", "PARTIAL", "FAILED", "CANCELLED")
 _PAGE_SIZE = 100
+_MASKED = "The value has sensitive members, which the node has masked. Reading them needs the grant 'reveal', or the role submit."
 
 # The seconds for which a node holds one call. This is short, so that the wait soon fails over from a node that hangs.
 _WAIT = 10.0
@@ -93,6 +94,8 @@ class ResultWaiter:
         if state == "SUCCEEDED":
             if run.output_error:
                 raise SwimError("NO_OUTPUT", f"Workflow {run.workflow_id} succeeded, but has no output. {run.output_error}")
+            if run.masked:
+                raise SwimError("VALUE_MASKED", _MASKED)
             return str(run.output_json)
 
         summary = f"Workflow {run.workflow_id} ({run.name}) finished as {state}"

@@ -8,6 +8,7 @@ import { checkOptions, isRecord, rule } from '../util/checks.js';
 import { currentJob, LABELS_HEADER } from '../util/current-job.js';
 import { toInt64 } from '../util/duration.js';
 import { toArgumentsJson, toDocument, toJson } from '../util/json.js';
+import { SENSITIVE_HEADER } from '../util/sensitive.js';
 import type { Handler } from '../worker/handler.js';
 import { newCallId, newKey } from './call-ids.js';
 import { ENQUEUE, handlerOrName, SUBMIT } from './option-checks.js';
@@ -28,8 +29,10 @@ export function jobRequest(handler: Handler | string, args: unknown, options: En
   handlerOrName(handler, 'The handler of a job');
   checkOptions('enqueue', options, ENQUEUE);
   const declared = typeof handler === 'string' ? {} : handler.options;
+  const common = commonFields(options, namespace);
   return create(EnqueueJobRequestSchema, {
-    ...commonFields(options, namespace),
+    ...common,
+    headers: withSensitive(common.headers, declared.sensitive ?? []),
     handler: nameOf(handler),
     argumentsJson: toArgumentsJson(args),
     aliases: [...(declared.aliases ?? [])],
@@ -81,19 +84,16 @@ function commonFields(options: StartOptions, namespace: string) {
     after: typeof options.after === 'object' ? options.after.id : options.after,
     evenIfFailed: options.evenIfFailed,
     evenIfCancelled: options.evenIfCancelled,
-    headers: withLabels({ ...options.headers }, caller?.labels),
+    headers: { ...options.headers, ...(caller?.labels === undefined ? {} : { [LABELS_HEADER]: caller.labels }) },
     labels: { ...options.labels },
     failureHandler: options.failureHandler && nameOf(options.failureHandler),
     ack: options.ack && ACK_LEVELS[options.ack],
   };
 }
 
-// A node accepts 64 headers of 4 KiB in total, and the inherited labels must not make a call fail.
-function withLabels(headers: Record<string, string>, labels: string | undefined): Record<string, string> {
-  if (labels === undefined) return headers;
-  const all = { ...headers, [LABELS_HEADER]: labels };
-  const entries = Object.entries(all);
-  return entries.length <= 64 && Buffer.byteLength(entries.flat().join('')) <= 4096 ? all : headers;
+// The header masks a job even before a worker has declared its handler.
+function withSensitive(headers: Record<string, string>, paths: readonly string[]): Record<string, string> {
+  return paths.length === 0 ? headers : { ...headers, [SENSITIVE_HEADER]: [headers[SENSITIVE_HEADER], ...paths].filter(Boolean).join(',') };
 }
 
 function hasKeyRule({ ifKeyExists = 'once' }: StartOptions): boolean {

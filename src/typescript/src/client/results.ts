@@ -15,6 +15,7 @@ const SHARED_WAIT_MS = 250;
 // How long a wait continues while no node responds.
 const OUTAGE_MAX_MS = 15_000;
 const PAGE_SIZE = 100;
+const MASKED = "The value has sensitive members, which the node has masked. Reading them needs the grant 'reveal', or the role submit.";
 
 const UNSUCCESSFUL: Partial<Record<WorkflowState, JobFailedError['state']>> = {
   [WorkflowState.FAILED]: 'failed',
@@ -75,8 +76,9 @@ export class Results {
   }
 }
 
-function outputOf({ workflowId, outputJson, outputError }: Workflow): unknown {
+function outputOf({ workflowId, outputJson, outputError, masked }: Workflow): unknown {
   if (outputError !== '') throw new SwimError('NO_OUTPUT', `Workflow ${workflowId} has succeeded, but has no output. ${outputError}`);
+  if (masked) throw new SwimError('VALUE_MASKED', MASKED);
   return outputJson === '' ? undefined : parseJson(outputJson);
 }
 

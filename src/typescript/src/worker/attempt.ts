@@ -5,6 +5,7 @@ import type { Logger } from '../logger.js';
 import { currentJob, LABELS_HEADER } from '../util/current-job.js';
 import { toMilliseconds } from '../util/duration.js';
 import { parseArguments, parseJson, toJson } from '../util/json.js';
+import { describeWithoutValues, SENSITIVE_HEADER } from '../util/sensitive.js';
 import { show, truncate } from '../util/text.js';
 import type { JobContext } from './context.js';
 import type { Handler } from './handler.js';
@@ -14,8 +15,8 @@ import { Throttle } from './throttle.js';
 
 const CHECKPOINT_BYTES_MAX = 32 << 10;
 
-// These headers control failure reports and inherited labels. A handler must not copy them to other jobs.
-const INTERNAL_HEADERS = ['swim-from-report', 'swim-report-limit', LABELS_HEADER];
+// These headers control failure reports, inherited labels and masking. A handler must not copy them to other jobs.
+const INTERNAL_HEADERS = ['swim-from-report', 'swim-report-limit', LABELS_HEADER, SENSITIVE_HEADER];
 
 /** What an attempt needs from its worker. */
 export interface AttemptHost {
@@ -59,7 +60,7 @@ export class Attempt {
       this.#host.poll();
       const outcome = outcomeOfError(thrown, { isStopped: this.#isStopped(), isShuttingDown: this.#host.isStopping() });
       const isExpected = outcome.case === 'failure' ? outcome.value.snooze : this.#isStopped();
-      if (!isExpected) this.#logError(thrown, outcome.case === 'failure' ? 'failed' : 'was interrupted by the shutdown');
+      if (!isExpected) this.#logError(thrown, handler, outcome.case === 'failure' ? 'failed' : 'was interrupted by the shutdown');
       return outcome;
     } finally {
       this.#throttle.flush();
@@ -70,11 +71,13 @@ export class Attempt {
     return this.#stop.signal.aborted;
   }
 
-  #logError(thrown: unknown, verb: string): void {
-    const { tool, attempt, workflowId } = this.#assignment;
+  #logError(thrown: unknown, handler: Handler | undefined, verb: string): void {
+    const { tool, attempt, workflowId, headers } = this.#assignment;
     const text = truncate(stackOf(thrown), TEXT_MAX);
     this.#host.send({ case: 'log', value: { level: 'error', text } });
-    this.#host.logger.warn(`Attempt ${attempt} of ${tool} (${workflowId}) ${verb}: ${text}`);
+    const hasSensitiveValues = Boolean(headers[SENSITIVE_HEADER]) || Boolean(handler?.options.sensitive?.length);
+    const loggable = hasSensitiveValues ? truncate(describeWithoutValues(thrown), TEXT_MAX) : text;
+    this.#host.logger.warn(`Attempt ${attempt} of ${tool} (${workflowId}) ${verb}: ${loggable}`);
   }
 
   #createContext(): JobContext {

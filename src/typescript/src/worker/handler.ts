@@ -61,6 +61,9 @@ export interface HandlerOptions {
   /** Whether jobs must run only on the side of a network partition that has a majority. */
   needsMajority?: boolean | undefined;
 
+  /** The members of the arguments and the result to mask, such as `'token'` or `'cards.number'`, or `'*'` for all of them. */
+  sensitive?: readonly string[] | undefined;
+
   /** The handler's earlier names, as `pool:task`, so that jobs which were stored under those names still run. */
   aliases?: readonly string[] | undefined;
 
@@ -88,6 +91,10 @@ const CHECKS: Checks<HandlerOptions> = {
   breakAfter: count,
   breakFor: duration,
   needsMajority: flag,
+  sensitive: rule(
+    "an array of names, such as ['token']",
+    (value) => Array.isArray(value) && value.every((item) => typeof item === 'string' && item.trim() !== ''),
+  ),
   aliases: texts,
   inputSchema: record,
 };

@@ -63,6 +63,7 @@ function taskOf(name: string, { options }: Handler, aliasOf: string): WorkerTask
     timeoutMs: toInt64(options.timeout),
     heartbeatTimeoutMs: toInt64(options.heartbeatTimeout),
     inputSchemaJson: options.inputSchema && toJson(options.inputSchema),
+    sensitive: [...(options.sensitive ?? [])],
     limits: {
       enforce: true,
       concurrency, concurrencyBy, rate, rateBy, fairnessBy, group, aliasOf, circuitBreaker, breakAfter, needsMajority,
