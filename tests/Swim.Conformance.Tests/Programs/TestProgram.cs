@@ -25,6 +25,8 @@ internal sealed class TestProgram : IAsyncDisposable
 
     public string Log => _errors.ToString();
 
+    public string FullLog => string.Join('\n', _errors.Lines.Items);
+
     /// <summary>Starts a program with the variables in <paramref name="environment"/>, and no other settings of Swim.</summary>
     /// <param name="language">The program's language.</param>
     /// <param name="environment">The environment variables.</param>

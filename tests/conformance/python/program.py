@@ -145,6 +145,33 @@ def limited(job: Context, tenant: str) -> None:
     pass
 
 
+DOCUMENT = {"tasks": [{"id": "use", "tool": "python:use", "arguments": {"token": "$INPUT.token"}}]}
+
+
+@handler("python:use", sensitive=["token", "secret"], attempts=2, concurrency=1, concurrency_by="token", rate="100/s", rate_by="token")
+def use(job: Context, token: str) -> dict[str, str]:
+    job.log(f"Using {token}")
+    job.progress(0.5, f"Using {token!r}")
+    job.checkpoint({"last": token})
+    if job.attempt == 1:
+        raise RuntimeError(f"Rejected {token}") from KeyError(token)
+    return {"secret": f"{token[:16]}-result", "note": f"Used {token}"}
+
+
+@handler("python:fail", sensitive=["token"], attempts=1)
+def reject(job: Context, token: str) -> None:
+    raise KeyError(token)
+
+
+@handler("python:start", sensitive=["token"], attempts=1)
+def start(job: Context, token: str, customer: str, account: str) -> ChildWorkflow:
+    headers = {"customer": customer}
+    first = client.enqueue(use.bind(token), key=f"python-{customer}", concurrency_key=customer, headers=headers, backoff=0.01)
+    client.enqueue(reject.bind(token), after=first.id, failure_handler="csharp:alert")
+    client.signal(account, "deposit", {"secret": f"{token[:16]}-python", "note": customer})
+    return ChildWorkflow(DOCUMENT, {"token": token})
+
+
 def execute(swim: Swim, command: dict[str, Any]) -> dict[str, Any]:
     match command["op"]:
         case "enqueue":
@@ -184,6 +211,8 @@ with Swim() as client:
         handlers = [echo, whole, nothing, context, fail, throw, snooze, child, text, cycle, checkpoint, wait, report, block, limited]
         drain_timeout = int(os.environ["CONFORMANCE_DRAIN_MS"]) / 1000
         client.worker(handlers, slots=32, total_slots=24, capabilities=["conformance"], drain_timeout=drain_timeout).run()
+    elif os.environ["CONFORMANCE_MODE"] == "marker":
+        client.worker([start, use, reject]).run()
     else:
         for line in sys.stdin:
             try:

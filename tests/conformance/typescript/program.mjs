@@ -100,7 +100,30 @@ const commands = {
   cancel: ({ id }) => swim.cancel(id).then(() => ({})),
 };
 
-if (process.env.CONFORMANCE_MODE === 'worker') {
+const byToken = { concurrency: 1, concurrencyBy: 'token', rate: '100/s', rateBy: 'token' };
+const use = handler('typescript:use', { sensitive: ['token', 'secret'], attempts: 2, ...byToken }, ({ token }, job) => {
+  job.log(`Using ${token}`);
+  job.progress(0.5, `Using ${JSON.stringify(token)}`);
+  job.saveCheckpoint({ last: token });
+  if (job.attempt === 1) throw new Error(`Rejected ${encodeURIComponent(token)}`, { cause: new Error(token) });
+  return { secret: `${token.slice(0, 16)}-result`, note: `Used ${token}` };
+});
+
+const reject = handler('typescript:fail', { sensitive: ['token'], attempts: 1 }, ({ token }) => {
+  throw { token };
+});
+
+const start = handler('typescript:start', { sensitive: ['token'], attempts: 1 }, async ({ token, customer, account }) => {
+  const options = { key: `typescript-${customer}`, concurrencyKey: customer, headers: { customer }, backoff: 10 };
+  const first = await swim.enqueue(use, { token }, options);
+  await swim.enqueue(reject, { token }, { after: first, failureHandler: 'csharp:alert' });
+  await swim.signal(account, 'deposit', { secret: `${token.slice(0, 16)}-typescript`, note: customer });
+  return new ChildWorkflow({ tasks: [{ id: 'use', tool: 'typescript:use', arguments: { token: '$INPUT.token' } }] }, { token });
+});
+
+if (process.env.CONFORMANCE_MODE === 'marker') {
+  await swim.worker([start, use, reject]).start();
+} else if (process.env.CONFORMANCE_MODE === 'worker') {
   const drainTimeout = Number(process.env.CONFORMANCE_DRAIN_MS);
   await swim.worker(handlers, { slots: 32, totalSlots: 24, capabilities: ['conformance'], drainTimeout }).start();
 } else {
