@@ -42,7 +42,7 @@ internal sealed class AttemptRunner(
         var startedAt = Stopwatch.GetTimestamp();
         using var span = telemetry.Begin(task);
         var outcome = await RunInSpanAsync(task, node, outbox, span, stop).ConfigureAwait(false);
-        telemetry.End(task, span, startedAt, outcome);
+        telemetry.End(task, span, startedAt, outcome, outbox.Mask);
         if (reports is not null && IsPartOfReport(task)) reports.OnAttemptEnded(task, outcome, IsReport(task));
         return outcome;
     }

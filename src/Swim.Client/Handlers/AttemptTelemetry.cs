@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Swim.Client.Syntax;
 using Swim.V1;
 
 namespace Swim.Client.Handlers;
@@ -40,13 +41,13 @@ internal sealed class AttemptTelemetry : IDisposable
     }
 
     /// <summary>Records an attempt's outcome and duration. <paramref name="startedAt"/> is a <see cref="Stopwatch"/> timestamp.</summary>
-    public void End(Assignment task, Activity? span, long startedAt, WorkerMessage outcome)
+    public void End(Assignment task, Activity? span, long startedAt, WorkerMessage outcome, SensitiveMask? mask)
     {
         var tool = ToolTagOf(task);
         _running.Add(-1, tool);
         _duration.Record(Stopwatch.GetElapsedTime(startedAt).TotalSeconds, tool, new("swim.outcome", OutcomeNameOf(outcome)));
-        if (outcome.Failure is { Snooze: false } failure)
-            span?.SetStatus(ActivityStatusCode.Error, failure.Message).SetTag("error.type", failure.Code);
+        if (span is null || outcome.Failure is not { Snooze: false } failure) return;
+        span.SetStatus(ActivityStatusCode.Error, mask?.HideInText(failure.Message) ?? failure.Message).SetTag("error.type", failure.Code);
     }
 
     public void Dispose() => _source.Dispose();
