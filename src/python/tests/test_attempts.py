@@ -39,6 +39,20 @@ class AttemptTests(unittest.TestCase):
                     return message
                 self.log.append(f"{message.log.level}: {message.log.text}")
 
+    def test_the_applications_log_has_the_frames_of_a_sensitive_handlers_exception_but_no_messages(self) -> None:
+        token = "hush"
+
+        def reject(job: Context) -> None:
+            raise RuntimeError(token) from KeyError(token)
+
+        for declared, headers in ((["*"], {}), ([], {"swim-sensitive": "token"})):
+            assignment = NodeMessage(assignment={"tool": "a:b", "headers": headers}).assignment
+            with self.assertLogs("swim_orchestrator") as logs:
+                Attempt(assignment, handler("a:b", sensitive=declared)(reject), Outbox("token", self.woken.put), self.executor).start()
+                self.assertEqual(token, self.outcome().failure.message)
+            self.assertRegex(logs.output[0], r"(?s)RuntimeError.*in reject.*Caused by: KeyError")
+            self.assertNotIn(token, logs.output[0])
+
     def test_a_base_exception_fails_only_its_attempt(self) -> None:
         async def interrupt(job: Context) -> None:
             raise KeyboardInterrupt

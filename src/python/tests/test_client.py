@@ -78,6 +78,11 @@ class ClientTests(unittest.TestCase):
 
         self.assertEqual(42, asyncio.run(wait()))
 
+    def test_a_masked_result_is_not_returned(self) -> None:
+        self.runs["masked"] = [{"state": "WORKFLOW_STATE_SUCCEEDED", "output_json": '{"token":"***"}', "masked": True}]
+        with self.assertRaisesRegex(SwimError, "VALUE_MASKED"):
+            self.swim.result("masked")
+
     def test_a_proxy_in_the_environment_is_ignored(self) -> None:
         os.environ.update(grpc_proxy=f"http://{self.address}", http_proxy=f"http://{self.address}", no_proxy="", no_grpc_proxy="")
         self.assertEqual("k", self.swim.enqueue_many([JobRequest("a:b", key="k")])[0].id)

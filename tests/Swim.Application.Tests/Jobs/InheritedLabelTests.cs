@@ -75,7 +75,7 @@ public sealed class InheritedLabelTests
         await cluster.Client.EnqueueAsync<Orders>(o => o.Reserve(), OfCustomer);
         await cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
 
-        Assert.Equal(2, (await cluster.Client.ListAsync(new() { NamePrefix = "stock" })).Workflows.Count);
+        Assert.Equal(2, (await cluster.Client.ListAsync(new() { NamePart = "stock" })).Workflows.Count);
         Assert.Equal(["reserve", "take"], await NamesOfAsync(cluster.Client, "customer=42"));
     }
 

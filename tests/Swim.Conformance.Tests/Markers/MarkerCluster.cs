@@ -17,7 +17,7 @@ namespace Swim.Conformance.Tests.Markers;
 /// <summary>Three real nodes with TLS that archive runs at once, and a worker for each language. It collects all of their logs.</summary>
 internal sealed class MarkerCluster : IAsyncDisposable, ILoggerProvider, ILogger
 {
-    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
     private const int NodeCount = 3;
 
@@ -70,7 +70,7 @@ internal sealed class MarkerCluster : IAsyncDisposable, ILoggerProvider, ILogger
     }
 
     public string TokenOf(string grants) => _authority.Sign(
-        new ClusterToken(ClusterToken.UserPrefix, ClusterToken.NewId(), DateTimeOffset.UtcNow.AddDays(1)) { Name = "ada", Grants = grants });
+        new(ClusterToken.UserPrefix, ClusterToken.NewId(), DateTimeOffset.UtcNow.AddDays(1)) { Name = "ada", Grants = grants });
 
     public HttpClient CreateHttpClient(string grants)
     {

@@ -18,7 +18,8 @@ public sealed class MarkerHandlers(SwimClient client, TaskCompletionSource gate)
           - { id: copy, foreach: [$INPUT.token], tool: 'builtin:echo', arguments: { value: $ITEM } }
         """;
 
-    public static readonly Action<ILogger, string, Exception?> LogValue = LoggerMessage.Define<string>(LogLevel.Warning, 1, "Using {Value}");
+    public static readonly Action<ILogger, string, Exception?> LogValue =
+        LoggerMessage.Define<string>(LogLevel.Warning, 1, "Using {Value}");
 
     [SwimTask("csharp:start", Attempts = 1)]
     public async Task<TaskResult<object>> StartAsync([SwimSensitive] string token, string customer, string account)
@@ -86,6 +87,13 @@ public sealed class MarkerAccount(WorkflowContext wf)
 
     [SwimWorkflow("account-child")]
     public async Task<string> ChildAsync(string text) => await wf.CallAsync((MarkerHandlers h) => h.Echo(text, default!));
+
+    [SwimWorkflow("account-crash")]
+    public async Task CrashAsync([SwimSensitive] string token)
+    {
+        await wf.CallAsync((MarkerHandlers h) => h.Echo(token, default!));
+        throw new FormatException($"Invalid {token}");
+    }
 
     [SwimWorkflow("account-finish")]
     public Task FinishAsync([SwimSensitive] string token) => throw new TaskFailedException("CLOSED", $"Closed {token}");

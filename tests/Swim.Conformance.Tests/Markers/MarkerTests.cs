@@ -16,14 +16,13 @@ namespace Swim.Conformance.Tests.Markers;
 /// </summary>
 [Collection(nameof(MarkerTests)), CollectionDefinition(nameof(MarkerTests), DisableParallelization = true)]
 [Trait("Speed", "Long"), Trait("Runs", "Always")]
-public sealed class MarkerTests(ITestOutputHelper output)
+public sealed class MarkerTests
 {
     private const string Schedule = "renewal";
 
     private static readonly string[] Pools = ["csharp", "typescript", "python"];
 
     private readonly string _secret = NewMarker(), _customer = NewMarker();
-    private readonly Stopwatch _clock = Stopwatch.StartNew();
 
     // Each language escapes these characters in its own way.
     private string Token => $"{_secret}'\"\u00a0&z";
@@ -39,27 +38,20 @@ public sealed class MarkerTests(ITestOutputHelper output)
         await cluster.StartAsync(swim => swim.AddTasks<MarkerHandlers>().AddWorkflows<MarkerAccount>()
             .OnFailedForGood<MarkerHandlers>((h, failure) => h.Alert(failure, default!)).Services.AddSingleton(gate));
         using var reader = new Reader(cluster);
-        output.WriteLine($"{_clock.Elapsed} started");
 
         var account = await PlantAsync(cluster);
-        output.WriteLine($"{_clock.Elapsed} planted");
         await reader.ReadEverythingAsync(Schedule, $"python-{_customer}");
-        output.WriteLine($"{_clock.Elapsed} read {reader.Seen.Count}");
         gate.SetResult();
         await FinishAsync(cluster, account);
-        output.WriteLine($"{_clock.Elapsed} finished");
         await reader.ReadEverythingAsync(Schedule, $"python-{_customer}");
-        output.WriteLine($"{_clock.Elapsed} read {reader.Seen.Count}");
         reader.Seen.Enqueue(("traces", string.Join('\n', spans)));
         var leaks = LeaksIn(reader).Concat(await LeaksOfSearchesAsync(cluster)).ToList();
         AssertThatTheReaderSees(reader);
 
         await cluster.Client.DeleteScheduleAsync(new() { Name = Schedule });
         Assert.EndsWith("exit code 0", await cluster.SwimAsync("operate", "erase", "--label", $"customer={_customer}", "--yes"));
-        output.WriteLine($"{_clock.Elapsed} erased");
         Assert.Equal("filler", Assert.Single((await RunsAsync(cluster)).Select(static run => run.Name).Distinct()));
         await cluster.StopAsync();
-        output.WriteLine($"{_clock.Elapsed} stopped");
         leaks.AddRange(cluster.DataDirectories.SelectMany(directory =>
             DataFiles.Containing(directory, _secret).Concat(DataFiles.Containing(directory, _customer))));
         Assert.True(leaks.Count == 0, string.Join('\n', leaks));
@@ -117,9 +109,11 @@ public sealed class MarkerTests(ITestOutputHelper output)
             options with { Key = $"retry-{_customer}", IfKeyExists = KeyRule.Replace, Backoff = TimeSpan.FromHours(1) });
         await cluster.UntilAsync(async () => (await client.GetAsync(retrying.Workflow.Id)).ToString().Contains("IOException"));
         await client.PauseAsync(new() { WorkflowId = retrying.Workflow.Id, Reason = $"Asked by {_customer}" });
+        var blocked = await client.EnqueueAsync<MarkerAccount>(a => a.CrashAsync(token), options with { Key = "blocked" });
+        await cluster.UntilAsync(async () => (await client.GetAsync(blocked.Id)).ToString().Contains("Invalid "));
         await client.SetScheduleAsync<MarkerHandlers>(Schedule, SwimCron.Never, h => h.Fail(token), new() { Labels = OfCustomer });
         await client.TriggerScheduleAsync(new() { Name = Schedule });
-        await SettleAsync(cluster, failed: 5, open: 4);
+        await SettleAsync(cluster, failed: 5, open: 5);
         return account;
     }
 
@@ -127,6 +121,8 @@ public sealed class MarkerTests(ITestOutputHelper output)
     {
         await account.SignalAsync(MarkerAccount.Close, 1);
         await cluster.Client.CancelByKeyAsync($"retry-{_customer}");
+        var blocked = await cluster.Client.FindAsync("blocked");
+        Assert.EndsWith("exit code 0", await cluster.SwimAsync("admin", "cancel", blocked!.Id, "--force"));
         await SettleAsync(cluster, failed: 6, open: 0);
 
         // A node archives only once it holds enough data.
@@ -141,8 +137,8 @@ public sealed class MarkerTests(ITestOutputHelper output)
             return cluster.DataDirectories.All(directory => IsArchived(directory, _secret) && IsArchived(directory, _customer));
         });
 
-        static bool IsArchived(string directory, string text) =>
-            DataFiles.InCopyContaining(directory, text).Exists(static file => file.EndsWith(DataFiles.Decompressed, StringComparison.Ordinal));
+        static bool IsArchived(string directory, string text) => DataFiles.InCopyContaining(directory, text)
+            .Exists(static file => file.EndsWith(DataFiles.Decompressed, StringComparison.Ordinal));
     }
 
     // A part of the secret is enough, because a text may have been shortened.
@@ -168,7 +164,8 @@ public sealed class MarkerTests(ITestOutputHelper output)
         (string Place, string Text)[] controls =
         [
             ("page", _customer), ("page", "Holding ***"), ("gRPC GetInput", _customer), ("gRPC GetLogs", "Using ***"),
-            ("gRPC GetWorkflowStatus", _customer), ("HTTP", _customer), ("metrics", "swim_"), ("audit", "CancelByKey"),
+            ("gRPC GetWorkflowStatus", _customer), ("HTTP", _customer), ("HTTP", "data:"),
+            ("metrics", "swim_"), ("audit", "CancelByKey"),
             ("logs", "Using ***"), ("logs", "of python:fail"), ("logs", "of typescript:fail"), ("traces", "csharp:fail"),
         ];
         Assert.All(controls, control => Assert.True(

@@ -20,6 +20,7 @@ internal sealed partial class Reader(MarkerCluster cluster) : IDisposable
 
     private readonly HttpClient _http = cluster.CreateHttpClient("read");
     private readonly ConcurrentDictionary<string, bool> _answered = new();
+    private readonly HashSet<string> _finished = [];
 
     public static IEnumerable<ApiMethod> Methods => ApiMethods.All.Where(static method =>
         method is { Rule.Role: Role.Read, Audience: Audience.Users or Audience.UsersAndNodes });
@@ -32,7 +33,9 @@ internal sealed partial class Reader(MarkerCluster cluster) : IDisposable
 
     public async Task ReadEverythingAsync(string schedule, string key)
     {
-        var runs = (await cluster.Client.ListAsync(new() { Children = true, PageSize = 1_000 })).Workflows;
+        // A finished run no longer changes, so it is read only once.
+        var runs = (await cluster.Client.ListAsync(new() { Children = true, PageSize = 1_000 })).Workflows
+            .Where(run => run.FinishedUnixMs == 0 || _finished.Add(run.WorkflowId)).ToList();
         List<Dictionary<string, object>> subjects = [new() { ["details"] = true, ["children"] = true, ["name"] = schedule, ["key"] = key }];
         subjects.Add(new() { ["details"] = true, ["children"] = true, ["node_id"] = $"{cluster.Nodes[0].Parts.Self}" });
         foreach (var id in runs.Select(static run => run.WorkflowId))
@@ -53,7 +56,7 @@ internal sealed partial class Reader(MarkerCluster cluster) : IDisposable
             await CallAsync(channel, call.Method, call.Request);
             await GetRouteAsync(call.Method, call.Request);
         });
-        await ReadPagesAsync(runs.Select(static run => $"?run={run.WorkflowId}"));
+        await ReadPagesAsync([.. runs.Select(static run => $"run={run.WorkflowId}")]);
         foreach (var node in cluster.Nodes) await GetAsync("metrics", $"https://127.0.0.1:{node.HttpPort}/metrics");
         foreach (var directory in cluster.DataDirectories)
             Seen.Enqueue(("audit", await File.ReadAllTextAsync(Path.Combine(directory, "audit.jsonl"))));
@@ -75,11 +78,25 @@ internal sealed partial class Reader(MarkerCluster cluster) : IDisposable
     [GeneratedRegex("href=\"[^\"?]*(\\?[^\"#]*)")]
     private static partial Regex Link();
 
+    // The watch of an open run doesn't end, so only its first event is read.
+    private static async Task<string> ReadAsync(HttpContent content)
+    {
+        if (content.Headers.ContentType?.MediaType != "text/event-stream") return await content.ReadAsStringAsync();
+        using var events = new StreamReader(await content.ReadAsStreamAsync());
+        while (await events.ReadLineAsync() is { } line)
+        {
+            if (line.StartsWith("data:", StringComparison.Ordinal)) return line;
+        }
+
+        return "";
+    }
+
     // A unary call has the same frames as a stream with one message, and a watch starts with a snapshot.
     private async Task CallAsync(GrpcChannel channel, ApiMethod method, IMessage request)
     {
         var place = $"gRPC {method.Rule.Name} {request}";
-        var raw = new Method<byte[], byte[]>(MethodType.ServerStreaming, method.Descriptor.Service.FullName, method.Rule.Name, Bytes, Bytes);
+        var service = method.Descriptor.Service.FullName;
+        var raw = new Method<byte[], byte[]>(MethodType.ServerStreaming, service, method.Rule.Name, Bytes, Bytes);
         using var call = channel.CreateCallInvoker().AsyncServerStreamingCall(raw, null, default, request.ToByteArray());
         try
         {
@@ -97,13 +114,12 @@ internal sealed partial class Reader(MarkerCluster cluster) : IDisposable
 
     private async Task GetRouteAsync(ApiMethod method, IMessage request)
     {
-        if (method.IsWatch || method.RouteOf(static _ => throw new InvalidOperationException()) is not { Method: "GET" } route) return;
+        if (method.RouteOf(static _ => throw new InvalidOperationException()) is not { Method: "GET" } route) return;
         var (path, query) = (route.Pattern, new List<string>());
         foreach (var field in request.Descriptor.Fields.InFieldNumberOrder())
         {
-            if (field.Accessor.GetValue(request) switch { string text => text, true => "true", int and > 0 and var n => $"{n}", _ => "" }
-                is not [_, ..] value)
-                continue;
+            var value = field.Accessor.GetValue(request) switch { string text => text, true => "true", int n and > 0 => $"{n}", _ => "" };
+            if (value.Length == 0) continue;
             if (path.Contains($"{{{field.Name}}}", StringComparison.Ordinal)) path = path.Replace($"{{{field.Name}}}", value);
             else query.Add($"{field.Name}={Uri.EscapeDataString(value)}");
         }
@@ -112,9 +128,10 @@ internal sealed partial class Reader(MarkerCluster cluster) : IDisposable
     }
 
     // Follows the links breadth first. Filters can be combined endlessly, so of the lists, only the first ones are read.
-    private async Task ReadPagesAsync(IEnumerable<string> runPages)
+    private async Task ReadPagesAsync(List<string> runs)
     {
-        string[] first = ["?", "?view=handlers", "?view=schedules", "?view=workers", "?view=cluster", .. runPages];
+        string[] first =
+            ["?", "?view=handlers", "?view=schedules", "?view=workers", "?view=cluster", .. runs.Select(static run => $"?{run}")];
         var known = new HashSet<string>(first);
         for (var (level, depth) = (first, 0); level.Length > 0; depth++)
         {
@@ -124,16 +141,16 @@ internal sealed partial class Reader(MarkerCluster cluster) : IDisposable
                 var page = await GetAsync("page", $"https://127.0.0.1:{cluster.Nodes[2].HttpPort}/{address}");
                 foreach (var link in Link().Matches(page).Select(static link => link.Groups[1].Value)) links.Add(link);
             });
-            level = [.. links.Order(StringComparer.Ordinal).Where(link => (depth == 0 || link.Contains("run=")) && known.Add(link))];
+            level = [.. links.Where(link => link.Contains("run=") ? runs.Exists(link.Contains) : depth == 0).Where(known.Add)];
             Assert.True(known.Count <= PagesMax, $"There are {known.Count} pages:\n{string.Join('\n', known)}");
         }
     }
 
     private async Task<string> GetAsync(string kind, string url)
     {
-        using var response = await _http.GetAsync(url);
+        using var response = await _http.GetAsync(url, HttpCompletionOption.ResponseHeadersRead);
         Assert.True(response.StatusCode is not (HttpStatusCode.TooManyRequests or HttpStatusCode.InternalServerError), url);
-        var text = WebUtility.HtmlDecode(await response.Content.ReadAsStringAsync());
+        var text = WebUtility.HtmlDecode(await ReadAsync(response.Content).WaitAsync(MarkerCluster.Timeout));
         Seen.Enqueue(($"{kind} {url}", text));
         return text;
     }
