@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Swim.Client;
-using Swim.Client.Flows;
 using Swim.Client.Jobs;
 using Swim.Client.Workflows;
 
