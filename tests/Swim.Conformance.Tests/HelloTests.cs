@@ -57,6 +57,13 @@ public sealed class HelloTests(SharedSessions shared, ITestOutputHelper output) 
         Assert.Equal(new HandlerLimits { Enforce = true }, task.Limits);
     }
 
+    [Theory, CSharp, TypeScript, Python, Covers("Declare sensitive members")]
+    public async Task Hello_declares_a_handlers_sensitive_members(Language language)
+    {
+        Assert.Contains("tenant", (await TaskAsync(language, "limited")).Sensitive);
+        Assert.Empty((await TaskAsync(language, "echo")).Sensitive);
+    }
+
     // Schemas are optional, and a .NET worker declares none.
     [Theory, TypeScript, Python, Covers("Validate arguments with JSON Schema")]
     public async Task Hello_has_the_schema_of_a_handlers_arguments(Language language)

@@ -26,7 +26,10 @@ internal sealed class MarkerCluster : IAsyncDisposable, ILoggerProvider, ILogger
     private readonly ConcurrentQueue<string> _log = new();
     private readonly List<NodeHost> _nodes = [];
     private readonly List<TestProgram> _programs = [];
+    private readonly ILoggerFactory _loggers;
     private IHost? _worker;
+
+    public MarkerCluster() => _loggers = LoggerFactory.Create(logging => logging.SetMinimumLevel(LogLevel.Debug).AddProvider(this));
 
     public IReadOnlyList<NodeHost> Nodes => _nodes;
 
@@ -104,6 +107,7 @@ internal sealed class MarkerCluster : IAsyncDisposable, ILoggerProvider, ILogger
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
+        _loggers.Dispose();
         _root.Delete(recursive: true);
     }
 
@@ -133,7 +137,7 @@ internal sealed class MarkerCluster : IAsyncDisposable, ILoggerProvider, ILogger
     {
         var keys = Path.Combine(_root.FullName, $"keys{node}");
         KeysFile.Write(keys, KeyRing.Of(_authority.Key));
-        _nodes.Add(await NodeHost.StartAsync(new NodeOptions
+        var options = new NodeOptions
         {
             Name = $"n{node}",
             DataDirectory = DirectoryOf(node),
@@ -145,8 +149,7 @@ internal sealed class MarkerCluster : IAsyncDisposable, ILoggerProvider, ILogger
             KeysFile = keys,
             LogSegmentBytes = 1 << 20,
             HistoryAfterMib = 0,
-            LogLevel = LogLevel.Debug,
-            LogTo = [this],
-        }));
+        };
+        _nodes.Add(await NodeHost.StartAsync(options, _loggers, CancellationToken.None));
     }
 }

@@ -165,7 +165,8 @@ public sealed class MarkerTests
             ("page", _customer), ("page", "Holding ***"), ("gRPC GetInput", _customer), ("gRPC GetLogs", "Using ***"),
             ("gRPC GetWorkflowStatus", _customer), ("HTTP", _customer), ("HTTP", "data:"),
             ("metrics", "swim_"), ("audit", "CancelByKey"),
-            ("logs", "Using ***"), ("logs", "of python:fail"), ("logs", "of typescript:fail"), ("traces", "csharp:fail"),
+            ("logs", "Using ***"), ("logs", "n2"),
+            ("logs", "of python:fail"), ("logs", "of typescript:fail"), ("traces", "csharp:fail"),
         ];
         Assert.All(controls, control => Assert.True(
             reader.Seen.Any(seen => seen.Place.StartsWith(control.Place, StringComparison.Ordinal) && seen.Text.Contains(control.Text)),

@@ -102,7 +102,7 @@ internal sealed partial class Handlers
     [SwimTask(
         "test:limited", Attempts = 3, Timeout = "45s", HeartbeatTimeout = "20s", Concurrency = 4, Rate = "10/min", RateBy = "tenant",
         FairnessBy = "tenant", CircuitBreaker = "mail", BreakAfter = 7, BreakFor = "60s")]
-    public static string Limited(string tenant) => tenant;
+    public static string Limited([SwimSensitive] string tenant) => tenant;
 
     private static void Print(string name, TaskContext task) =>
         Console.WriteLine(new JsonObject { ["event"] = name, ["id"] = task.WorkflowId }.ToJsonString());

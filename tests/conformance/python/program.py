@@ -139,6 +139,7 @@ async def block(job: Context, gate: Path) -> str:
     circuit_breaker="mail",
     break_after=7,
     break_for=60,
+    sensitive=["tenant"],
     input_schema={"type": "object", "properties": {"tenant": {"type": "string"}}, "required": ["tenant"]},
 )
 def limited(job: Context, tenant: str) -> None:

@@ -29,6 +29,7 @@ const limits = {
   circuitBreaker: 'mail',
   breakAfter: 7,
   breakFor: '60s',
+  sensitive: ['tenant'],
   inputSchema: { type: 'object', properties: { tenant: { type: 'string' } }, required: ['tenant'] },
 };
 
