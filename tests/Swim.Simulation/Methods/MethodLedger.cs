@@ -102,6 +102,10 @@ internal sealed class MethodLedger
     /// <summary>A child counts as deleted with its top-level run.</summary>
     public bool WasDeleted(WorkflowId run, TimeSpan since = default) => Cluster.Evidence.Deletions.WasDeleted(run, since);
 
+    /// <summary>True if the run has failed, and has been kept without its key.</summary>
+    public bool HasReleasedKey(WorkflowId run) =>
+        Cluster.Evidence.Writes.Of(run).Any(static write => write is { Kind: CellKind.Kept, Cell.Key.Subkey.A: 1 });
+
     /// <summary>A bug is fixed soon after a run has first met it.</summary>
     public bool IsBugFixed(WorkflowId run) => !_bugsMet.TryAdd(run, Cluster.Elapsed) && Cluster.Elapsed - _bugsMet[run] > BugLife;
 
@@ -110,6 +114,7 @@ internal sealed class MethodLedger
         OnCarriedOut(request.After);
         foreach (var input in request.Inputs) OnCarriedOut(MethodJson.MarkOf(input));
         if (request.Inputs is [{ Kind: InputKind.Started } start] && MethodJson.Read(start.Json)["call"] is JsonObject call) OnChild(run, call);
+        if (request.After == 0 && Find(run) is null) OnNextUseOfKey(run);
     }
 
     public MadeDecision OnDecided(
@@ -149,6 +154,13 @@ internal sealed class MethodLedger
         var isBusy = Executions.Exists(execution => execution.Attempt.Result is null && tree.Exists(run => run.Id == execution.MadeBy?.Run));
         if (isBusy || !tree.TrueForAll(run => new MethodClient(this, run).TryReadFinalState(node))) return;
         foreach (var run in tree) BeforeDeletion?.Invoke(run);
+    }
+
+    // Once a kept failure has released its key, the same submission starts a run with the next ID.
+    private void OnNextUseOfKey(WorkflowId run)
+    {
+        if (Find(run with { Content = run.Content - 1 }) is not { } previous || !HasReleasedKey(previous.Id)) return;
+        new MethodClient(this, new SubmittedRun(previous.Submit with { Id = run }) { IsAnswered = true }).Follow();
     }
 
     private void OnChild(WorkflowId child, JsonObject arguments)

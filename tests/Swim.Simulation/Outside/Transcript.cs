@@ -87,10 +87,14 @@ internal sealed class Transcript(Simulator cluster) : IObserver
         if (isNewUse) Replaced.Add(job!);
         if (job is not null && !isNewUse) return;
 
+        // After a kept failure has released its key, the same submission gets another ID.
+        var hasOtherId = isPlain && submitted.Id != submit.Id;
+        if (hasOtherId) _documents[submitted.Id] = _documents[submit.Id];
+
         // An earlier call whose reply was lost may have begun the new use on another node.
-        var sent = isNewUse
-            ? cluster.Evidence.Writes.SubmissionsOf(submitted.Id).Select(static write => write.At).Where(at => at > job!.CollectedSince)
-                .Append(askedAt).Min()
+        var sent = isNewUse || hasOtherId
+            ? cluster.Evidence.Writes.SubmissionsOf(submitted.Id).Select(static write => write.At)
+                .Where(at => job is null || at > job.CollectedSince).Append(askedAt).Min()
             : _firstSent[submitted.Id];
         _jobs[submitted.Id] =
             new Job(submitted.Id, sent) { Acked = submitted.Acked, Copies = CopiesOf(submitted.Acked), ReadAt = cluster.Elapsed };

@@ -29,6 +29,7 @@ internal sealed class OneHistoryChecker(MethodLedger ledger) : MethodChecker(led
         var (earlier, later) = rival.At <= made.At ? (rival, made) : (made, rival);
         _successors[position] = later;
         if (made.Before is null && Ledger.WasDeleted(earlier.Run, since: earlier.At)) return null;
+        if (made.Before is null && earlier.Run != later.Run && Ledger.HasReleasedKey(earlier.Run)) return null;
         _replaced.Add(earlier);
         return made.Run == rival.Run && MayBeVoid(earlier, later.At)
             ? null

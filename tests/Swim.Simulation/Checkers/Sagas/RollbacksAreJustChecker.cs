@@ -62,6 +62,7 @@ internal sealed class RollbacksAreJustChecker(Simulator simulator) : IChecker, I
         return isDue ? null : $"has begun the rollback of saga {saga:x}, which has not failed, in";
     }
 
+    // A replaced top-level workflow still follows its children, so they decide about their sagas.
     private static bool IsSuperseded(WorkflowCells? cells) =>
-        cells is not null && (cells.Cause == StopCause.Superseded || IsSuperseded(cells.Parent));
+        cells is { Lineage: not null } && (cells.Cause == StopCause.Superseded || IsSuperseded(cells.Parent));
 }
