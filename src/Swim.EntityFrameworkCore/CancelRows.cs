@@ -27,7 +27,7 @@ internal static class CancelRows
     /// the cancellation even if the cancellation arrives first.
     /// </summary>
     public static bool IsCancellableByKey(SubmitWorkflowRequest request, Guid rowId) =>
-        request is { After.Length: 0, IdempotencyKey.Length: > 0 } && request.IdempotencyKey != GeneratedKeyOf(rowId);
+        request.IdempotencyKey.Length > 0 && request.IdempotencyKey != GeneratedKeyOf(rowId);
 
     public static CancelByKeyRequest Read(SubmitWorkflowRequest request) =>
         new() { Namespace = request.Namespace, Key = request.IdempotencyKey, CallId = request.CallId };

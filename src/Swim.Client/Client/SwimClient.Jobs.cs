@@ -8,8 +8,8 @@ public sealed partial class SwimClient
 {
     /// <summary>Requests cancellation of all unfinished jobs and flows that have the specified job key.</summary>
     /// <remarks>
-    /// The cancellation also applies to earlier jobs that are still in the outbox. It doesn't apply to jobs that you enqueue afterward, and
-    /// doesn't match a continuation's job key. An unknown job key is not an error.
+    /// The cancellation also applies to continuations with the key, whatever their parent, and to earlier jobs that are still in the
+    /// outbox. It doesn't apply to jobs that you enqueue afterward. An unknown job key is not an error.
     /// </remarks>
     /// <param name="key">The job key.</param>
     /// <param name="namespace">The namespace, or an empty string for the default namespace.</param>

@@ -5,7 +5,6 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Client.Handlers.Lookup;
 using Swim.Client.Jobs;
-using Swim.Client.Keys;
 using Swim.Client.Syntax;
 using Swim.V1;
 
@@ -39,9 +38,6 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     private readonly AsyncLocal<bool> _startedInRequest = new();
     private readonly OpenScopes _openScopes = new();
     private readonly ConcurrentDictionary<Type, bool> _isTracked = new();
-    private readonly ContinuationKeyTracker _continuationKeys = new(root?.GetService<ILogger<SwimClient>>()
-        ?? NullLogger<SwimClient>.Instance);
-
     private readonly EnqueueWarnings _warnings =
         new((root?.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger<SwimClient>());
 
@@ -85,11 +81,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     }
 
     /// <summary>Records that the application is cancelling a job key, directly or through the outbox.</summary>
-    public void OnCancelled(string key)
-    {
-        _attempt.Value?.AddCancelledKey(key);
-        _continuationKeys.OnCancelled(key);
-    }
+    public void OnCancelled(string key) => _attempt.Value?.AddCancelledKey(key);
 
     /// <summary>
     /// Adds headers and the failure handler to the request of a job or flow. <paramref name="scope"/> is the caller's scope, if it has one.
@@ -122,7 +114,6 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         else request.FailureHandler = FailureHandlerFor(submission.Name, request.Headers, handlers);
         LabelsHeader.Inherit(request.Headers, Attempt);
         request.EnqueuedBy = _attempt.Value?.OriginFor(request.IdempotencyKey) ?? "";
-        if (request is { After.Length: > 0, IdempotencyKey.Length: > 0 }) _continuationKeys.OnEnqueued(request.IdempotencyKey);
         return submission;
     }
 

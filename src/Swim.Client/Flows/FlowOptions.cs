@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Swim.Client.Handlers.Lookup;
+using Swim.Client.Jobs;
 using Swim.Client.Values;
 
 namespace Swim.Client.Flows;
@@ -25,6 +26,9 @@ public sealed record FlowOptions
     /// <see cref="Name"/>, and you can't set <see cref="IdempotencyKey"/>.
     /// </remarks>
     public string? Key { get; init; }
+
+    /// <summary>Gets what happens if another run has the same <see cref="Key"/>. The default is <see cref="KeyRule.Once"/>.</summary>
+    public KeyRule IfKeyExists { get; init; }
 
     /// <summary>Gets the priority of steps that don't set their own. The default is <see cref="SwimPriority.Normal"/>.</summary>
     public SwimPriority? Priority { get; init; }
@@ -97,7 +101,7 @@ public sealed record FlowOptions
     {
         { Key: not null, IdempotencyKey.Length: > 0 } => "Set Key or IdempotencyKey, not both.",
         { Key: not null, Name: DefaultName } => "A flow with a Key needs a Name, which tells its runs from others that have such keys.",
-        _ => Submission.FindKeyError(Key),
+        _ => JobRelations.FindRuleError(IfKeyExists, Key) ?? Submission.FindKeyError(Key),
     };
 
     /// <summary>Returns a copy of these options for a run that an application with the specified handlers starts.</summary>

@@ -1,6 +1,7 @@
 using Swim.Client.Enqueueing;
 using Swim.Client.Flows.Compiling;
 using Swim.Client.Handlers.Lookup;
+using Swim.Client.Jobs;
 using Swim.Client.Signals;
 using Swim.Client.Syntax;
 using Swim.Client.Values;
@@ -145,12 +146,13 @@ public static class FlowRuns
             InputJson = json.Write(input, typeof(TIn)),
             Namespace = options.Namespace,
             IdempotencyKey = options.Key ?? options.IdempotencyKey,
+            IfKeyExists = JobRelations.ToProto(options.IfKeyExists),
             Labels = { options.Labels?.ToDictionary() ?? [] },
         };
         return new Submission(request)
         {
             Name = options.Name,
-            HasBusinessKey = options.Key is not null,
+            HasBusinessKey = options is { Key: not null, IfKeyExists: KeyRule.Once },
             Headers = SensitiveHeader.Add(options.Headers, sensitive),
         };
     }

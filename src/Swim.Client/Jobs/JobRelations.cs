@@ -14,8 +14,7 @@ internal static class JobRelations
     /// <summary>Returns an error message if these options are invalid, or null.</summary>
     public static string? FindOptionsError(JobOptions options) => options switch
     {
-        { IfKeyExists: var rule } when !Enum.IsDefined(rule) => $"IfKeyExists ({rule}) is no KeyRule. Use one of its named values.",
-        { IfKeyExists: not KeyRule.Once, Key: null } => $"IfKeyExists = {options.IfKeyExists} needs a Key. Set the key that it is about.",
+        _ when FindRuleError(options.IfKeyExists, options.Key) is { } error => error,
         { IfKeyExists: not KeyRule.Once, After: not null } =>
             "After cannot be combined with IfKeyExists. Give the continuation a plain Key, or none.",
         { EvenIfFailed: true, After: null } => "EvenIfFailed needs After. Set that to the Id of the job to wait for.",
@@ -37,13 +36,21 @@ internal static class JobRelations
         request.EvenIfFailed = options.EvenIfFailed;
         request.EvenIfCancelled = options.EvenIfCancelled;
         request.MaxDelayMs = (long)(options.MaxDelay?.TotalMilliseconds ?? 0);
-        request.IfKeyExists = options.IfKeyExists switch
-        {
-            KeyRule.SkipWhileOpen => IfKeyExists.SkipWhileOpen,
-            KeyRule.SkipUntilStarted => IfKeyExists.SkipUntilStarted,
-            KeyRule.Replace => IfKeyExists.Replace,
-            _ => IfKeyExists.Unspecified,
-        };
+        request.IfKeyExists = ToProto(options.IfKeyExists);
         if (request.HasKeyRule) request.Aliases.Add(aliases);
     }
+
+    public static IfKeyExists ToProto(KeyRule rule) => rule switch
+    {
+        KeyRule.SkipWhileOpen => IfKeyExists.SkipWhileOpen,
+        KeyRule.SkipUntilStarted => IfKeyExists.SkipUntilStarted,
+        KeyRule.Replace => IfKeyExists.Replace,
+        _ => IfKeyExists.Unspecified,
+    };
+
+    /// <summary>Returns an error message if the rule is unknown or lacks a key, and null otherwise.</summary>
+    public static string? FindRuleError(KeyRule rule, string? key) =>
+        !Enum.IsDefined(rule) ? $"IfKeyExists ({rule}) is no KeyRule. Use one of its named values."
+        : rule != KeyRule.Once && key is null ? $"IfKeyExists = {rule} needs a Key. Set the key that it is about."
+        : null;
 }

@@ -17,7 +17,7 @@ public enum KeyRule
 
     /// <summary>
     /// The new job replaces an existing job that hasn't started or is waiting for a retry. A running job isn't interrupted, and the new job
-    /// runs after it. A workflow method that has started is cancelled.
+    /// runs after it. A workflow method, or a flow with several steps, is cancelled even if it has started.
     /// </summary>
     Replace = 3,
 }

@@ -1,7 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Scheduling;
 
 namespace Swim.Core.Api;
 
@@ -66,7 +65,7 @@ internal sealed class NotFoundPolicy(TurnContext turn, RepairedPeerTracker repai
     // The ID of a Hangfire job is a key, and a node in a minority runs such a job like any other without a user's key.
     private static bool DeniesId(Command command, Refused notFound) => command switch
     {
-        FindCommand find => find.Key.StartsWith(KeyArbiter.HangfireJobPrefix, StringComparison.Ordinal),
+        FindCommand find => find.Key.StartsWith(GeneratedKeyPrefixes.HangfireJob, StringComparison.Ordinal),
         SignalCommand { IsForSuccessor: true } => false,
         _ => notFound.Code is "NOT_FOUND" or "PARENT_NOT_FOUND",
     };

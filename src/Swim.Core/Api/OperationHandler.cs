@@ -12,7 +12,8 @@ namespace Swim.Core.Api;
 /// go into one log record. Most operations also write an <c>Intervention</c> cell, which appears in the history and makes a repeated
 /// request harmless. <c>WorkflowChangeServer</c> creates an instance for each command. See docs/internals/execution.md.
 /// </summary>
-internal sealed class OperationHandler(TurnContext turn, RunWriter writes, KeyHistory keyHistory, WorkflowCells cells)
+internal sealed class OperationHandler(
+    TurnContext turn, RunWriter writes, KeyHistory keyHistory, AbandonedHandlerTable abandoned, WorkflowCells cells)
 {
     public static readonly Operated Done = new(AckLevel.None, [], 0);
 
@@ -59,7 +60,8 @@ internal sealed class OperationHandler(TurnContext turn, RunWriter writes, KeyHi
         if (undos.Count == 0 && cells.MethodRoot is not null && MethodRetry.Validate(cells, command) is { } notRetryable)
             return notRetryable;
         // Failed compensations are retried first, and alone, because the rest of the workflow waits for them.
-        if (((undos.Count > 0 ? null : selection.Select()) ?? CheckMayStart(command)) is { } rejection) return rejection;
+        var invalid = undos.Count > 0 ? null : selection.Select() ?? abandoned.Validate(cells, selection);
+        if ((invalid ?? CheckMayStart(command)) is { } rejection) return rejection;
         var tasks = selection.Tasks.Where(static task => !task.KeepsChild).ToList();
         var steps = undos.Count == 0 && cells.Method is not null ? MethodRetry.ChildrenToReopen(cells).ToList() : [];
         var paths = tasks.Select(static task => task.Cells.PathOf(task.Task)).Concat(steps.Select(static step => step.PathOf(0)))

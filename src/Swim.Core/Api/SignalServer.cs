@@ -13,8 +13,8 @@ namespace Swim.Core.Api;
 /// The mailbox is the workflow that stores the signal. Where a <c>Reply</c> is null, the reply is sent later.
 /// </summary>
 internal sealed class SignalServer(
-    TurnContext turn, RunWriter writes, WorkflowFinder finder, DurabilityWaitTable waits, QuorumChanges quorum, ReplicationAcks acks,
-    ParkedCommandTable parked, RunRedirector redirector, HybridLogicalClock clock)
+    TurnContext turn, CellStore store, RunWriter writes, WorkflowFinder finder, DurabilityWaitTable waits, QuorumChanges quorum,
+    ReplicationAcks acks, ParkedCommandTable parked, RunRedirector redirector)
 {
     private static readonly Refused NotAMethod = new(
         RefusalReason.FailedPrecondition, "NOT_A_METHOD", "Only a workflow method can reply. Send this signal without waiting.");
@@ -76,6 +76,15 @@ internal sealed class SignalServer(
     private static Refused FinishedRejection(WorkflowCells run) =>
         SignalStore.MethodEnded with { Message = $"{SignalStore.MethodEnded.Message} Run {run.Id} is {EnumName.Of(run.Run!.Outcome)}." };
 
+    private static Refused CleaningUpRejection(WorkflowCells run) => SignalStore.MethodEnded with
+    {
+        Message = $"Run {run.Id} was cancelled or replaced, or has timed out. It is only cleaning up, and receives no more signals.",
+    };
+
+    // After a cancellation or timeout, every wait of the method throws.
+    private bool IsCleaningUp(WorkflowCells mailbox) =>
+        mailbox is { Method: not null, Phase: not WorkflowPhase.Active } && store.System.Level.IsActive(ClusterVersion.V7);
+
     // An earlier run of the chain has received this signal, and only that run has the reply. It is in the same bucket.
     private Reply? ServeRepeated(CommandOrigin caller, WorkflowCells run, WorkflowId receiver, SignalCommand signal)
     {
@@ -120,6 +129,7 @@ internal sealed class SignalServer(
             signalEvent = signalEvent with { DeadlineMs = signal.DeadlineMs, HasCustomId = signal.HasCustomId, Headers = signal.Headers };
         var isKnown = SignalStore.IsKnown(mailbox, signalEvent)
             || mailbox.Method?.Journal.Inbox.HasReceived(signalEvent.Name, signalEvent.Id) == true;
+        if (!isKnown && IsCleaningUp(mailbox)) return CleaningUpRejection(mailbox);
         if (!isKnown && SignalStore.TryStore(writes, mailbox, signalEvent, signal.Sender) is { } rejection)
             return rejection.Reason == RefusalReason.ResourceExhausted && HasExpired(signal) ? Expired : rejection;
         var wait = waits.CreateWait(caller, cells.Root!) with { Existing = isKnown };
@@ -153,7 +163,7 @@ internal sealed class SignalServer(
         // A receiver of 0, which is no step, means that the request has expired or that an operator has discarded it. The method has
         // discarded it if it stopped the wait. The planner's wall clock may be ahead of this node's, but the logical clock has caught up.
         if (receiver == 0 && SignalStore.DeadlineOf(run, request) is > 0 and var deadlineMs
-            && deadlineMs <= Math.Max(turn.Now.WallMs, clock.Last.PhysicalMs))
+            && deadlineMs <= Math.Max(turn.Now.WallMs, store.Clock.Last.PhysicalMs))
             return Expired;
         if (receiver is { } wait && journal.FindStep(wait)?.State is null or StepState.Stopped) return Discarded;
         if (!method.HasFinished) return null;

@@ -115,9 +115,12 @@ internal sealed class SubmissionServer(
             if (!pending.IsSenderConfirmed && writes.AcceptedWork.FindRemoteSender(submit) is { } sender
                 && FindOverload(submit) is { } overload)
                 return ConfirmSender(pending, sender, overload);
+            var keyCheck = KeyCheckOf(submit);
+            if (keyCheck is not null && pending.IsKeyCancelled is null) return CheckKey(pending, keyCheck);
             if (!pending.IsAdmitted && store.System.Limits.ContainsKey(submit.Namespace)) return RequestAdmission(pending, submit);
             if (pending.NamespaceRejection is { } atLimit && !writes.AcceptedWork.MayExceedNamespace(submit)) return atLimit;
-            Write(submit, supersededBy, exceedsNamespace: pending.NamespaceRejection is not null);
+            Write(pending, submit, supersededBy);
+            if (keyCheck is not null && pending.IsKeyCancelled == false) CancelIfKeyCancelled(submit.Id, keyCheck);
         }
 
         if (Assertions.Enabled)
@@ -134,7 +137,7 @@ internal sealed class SubmissionServer(
         return null;
     }
 
-    private void Write(SubmitCommand submit, WorkflowId? supersededBy, bool exceedsNamespace)
+    private void Write(PendingSubmission pending, SubmitCommand submit, WorkflowId? supersededBy)
     {
         if (Assertions.Enabled)
         {
@@ -145,7 +148,8 @@ internal sealed class SubmissionServer(
         var overload = submit.EnqueuedBy is null ? null : FindOverload(submit);
         var options = Keys.MarkProposal(submit, JobKeys.OptionsToStore(submit));
         writes.WriteDefinition(ReferenceEquals(options, submit.Options) ? submit : submit with { Options = options });
-        writes.AcceptedWork.OnStored(submit, overload, exceedsNamespace);
+        writes.AcceptedWork.OnStored(submit, overload, exceedsNamespace: pending.NamespaceRejection is not null);
+        if (pending.IsKeyCancelled == true) writes.WriteStop(store.Find(submit.Id)!, StopCause.Cancelled);
         JobKeys.OnStored(submit, supersededBy);
         Plans.PlanNow(submit.Id);
     }
@@ -190,6 +194,27 @@ internal sealed class SubmissionServer(
             pending.Caller.SendReply(turn, reply is Found ? ServeAgain(pending with { IsSenderConfirmed = true }) : overload));
         return null;
     }
+
+    // A continuation from an outbox or a workflow method may arrive after its key was cancelled, which another bucket has recorded.
+    private CheckKeyCancelledCommand? KeyCheckOf(SubmitCommand submit) =>
+        submit is { Options: { After: not null, Call.UnixUs: > 0 } options, IsNewCall: false }
+        && store.System.Level.IsActive(ClusterVersion.V7)
+            ? new CheckKeyCancelledCommand(submit.Namespace, submit.Key, options.Call)
+            : null;
+
+    // Always returns null, because the reply is sent once the key's owners have answered.
+    private Reply? CheckKey(PendingSubmission pending, CheckKeyCancelledCommand check)
+    {
+        relay.SendInternal(check, reply => pending.Caller.SendReply(
+            turn, reply is Operated answer ? ServeAgain(pending with { IsKeyCancelled = answer.Count > 0 }) : reply));
+        return null;
+    }
+
+    // A cancellation that came between the check and the write has missed the continuation.
+    private void CancelIfKeyCancelled(WorkflowId id, CheckKeyCancelledCommand check) => relay.SendInternal(check, reply =>
+    {
+        if (reply is Operated { Count: > 0 }) relay.SendInternal(new CancelCommand(check.Namespace, id), static _ => { });
+    });
 
     // Always returns null, because the reply is sent once the node that enforces the limits has answered.
     private Reply? RequestAdmission(PendingSubmission pending, SubmitCommand submit)

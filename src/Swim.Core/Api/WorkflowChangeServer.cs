@@ -15,7 +15,7 @@ namespace Swim.Core.Api;
 internal sealed class WorkflowChangeServer(
     TurnContext turn, RunWriter writes, WorkflowFinder finder, DurabilityWaitTable waits, PlanningWorklist plans,
     PlannerRole plannerRole, QuorumChanges quorum, KeyHistory keyHistory, RunRedirector redirector, HeldDecisions holds,
-    AbsenceTracker absences)
+    AbsenceTracker absences, AbandonedHandlerTable abandoned)
 {
     public Reply? Cancel(CommandOrigin caller, CancelCommand cancel)
     {
@@ -107,7 +107,7 @@ internal sealed class WorkflowChangeServer(
             _ => null,
         };
         var reply = OwnerRejections.CheckCanChange(turn, cells) ?? quorum.Validate(run, isForced: command is ForceCancelCommand)
-            ?? new OperationHandler(turn, writes, keyHistory, cells).Execute(command);
+            ?? new OperationHandler(turn, writes, keyHistory, abandoned, cells).Execute(command);
         if (reply is not Operated || command is RetryCommand { IsDryRun: true }) return reply;
         if (command is DeleteCommand) return AwaitDeletion(caller, command);
         var wait = waits.CreateWait(caller, cells.Root!) with { PreparedReply = reply };

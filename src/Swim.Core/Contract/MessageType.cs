@@ -75,4 +75,7 @@ internal enum MessageType : byte
     PermitsEnded = 85,
     RoomRequest = 90,
     RoomResponse = 91,
+    ContinuationsRequest = 98,
+    ContinuationsResponse = 99,
+    AbandonedHandler = 100,
 }

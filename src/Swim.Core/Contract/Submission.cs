@@ -49,6 +49,8 @@ internal sealed record SubmitCommand(
     /// <summary>The hash of the idempotency key, which selects the key's bucket.</summary>
     internal ulong KeyPlace => WorkflowId.PlaceOf(Namespace, Key);
 
+    internal bool HasUserKey => GeneratedKeyPrefixes.IsUserKey(Key, Options?.IsKeyGuarded == true);
+
     /// <summary>The size limit for <see cref="Trace"/>, in bytes.</summary>
     public const int TraceBytesMax = 1_024;
 

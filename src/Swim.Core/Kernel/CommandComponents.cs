@@ -2,6 +2,7 @@ using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
 using Swim.Core.State;
 using Swim.Core.Workflows;
 
@@ -20,6 +21,8 @@ internal sealed class CommandComponents
     private readonly ParkedCommandTable _parked;
     private readonly HistoryLister _lister;
     private readonly ListHandler _lists;
+    private readonly ContinuationCanceller _continuations;
+    private readonly AbandonedHandlerTable _abandoned;
 
     public CommandComponents(ReplicaComponents components)
     {
@@ -38,14 +41,17 @@ internal sealed class CommandComponents
         var keyHistory = new KeyHistory(turn, store, writes);
         _parked = new ParkedCommandTable(turn, store);
         var redirector = new RunRedirector(turn, store, _parked);
+        _abandoned = new AbandonedHandlerTable(turn, store);
         Changes = new WorkflowChangeServer(
             turn, writes, Finder, _durabilityWaits, components.DuePlans, components.PlannerRole, quorum, keyHistory,
-            redirector, components.Planner.Holds, components.Planner.Keys.Absences);
-        Signals = new SignalServer(turn, writes, Finder, _durabilityWaits, quorum, replicator.Acks, _parked, redirector, store.Clock);
+            redirector, components.Planner.Holds, components.Planner.Keys.Absences, _abandoned);
+        Signals = new SignalServer(turn, store, writes, Finder, _durabilityWaits, quorum, replicator.Acks, _parked, redirector);
+        _continuations = new ContinuationCanceller(turn, store, replicator.Readiness, Relay);
         JobKeys = new JobKeyServer(
             turn, store, writes, components.Planner.JobKeys, components.PlannerRole, _durabilityWaits, replicator.WriterCap, keyHistory,
-            replicator.Readiness.Clock);
-        KeyRenewer = new KeyRenewer(store, keyHistory, JobKeys);
+            replicator.Readiness.Clock, _continuations);
+        KeyRenewer = new KeyRenewer(store, keyHistory, JobKeys, replicator.ArchiveLoader);
+        components.Planner.JobKeys.RetainRenewedKey = KeyRenewer.Retain;
         NamespaceLimiter = new NamespaceLimiter(turn, store);
         Preference = new SubmissionPreference(turn, store);
         System = new SystemHandler(turn, store, writes, replicator.Acks, replicator.RepairedPeers);
@@ -152,6 +158,15 @@ internal sealed class CommandComponents
             case ListUnderWay progress:
                 _lists.OnInProgress(from, progress.Request);
                 break;
+            case ContinuationsRequest request:
+                _continuations.OnRequest(from, request);
+                break;
+            case ContinuationsResponse response:
+                _continuations.OnResponse(from, response);
+                break;
+            case AbandonedHandler handler:
+                _abandoned.OnReport(handler);
+                break;
             case UsageReport report:
                 NamespaceLimiter.OnReport(from, report);
                 break;
@@ -218,6 +233,8 @@ internal sealed class CommandComponents
         Relay.OnTick();
         if (!_turn.IsDiskFull) System.Reevaluate();
         _lists.OnTick();
+        if (!_turn.IsDiskFull) _continuations.OnTick();
+        _abandoned.OnTick();
         Backups.OnTick();
         HeldWork.OnTick();
         MethodMonitor.OnTick();

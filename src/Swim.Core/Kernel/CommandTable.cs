@@ -40,6 +40,7 @@ internal enum CommandType : byte
     PoolPauses = 29,
     CancelOverlap = 30,
     CheckSender = 31,
+    CheckKeyCancelled = 45,
 }
 
 /// <summary>The type tag that starts an encoded reply. Never reuse a number.</summary>
@@ -91,7 +92,7 @@ internal static class CommandTable
         Commands.Add(CommandType.List, ListCodec.List);
         Commands.Add(CommandType.Overview, OverviewCodec.Command);
         Add(CommandType.Submit, SubmitCommand.Form,
-            static (api, caller, command) => api.Submissions.Serve(caller, api.KeyRenewer.Resolve(command)));
+            static (api, caller, command) => api.KeyRenewer.Serve(caller, command, api.Submissions));
         Add(CommandType.Get, ViewCodec.Get, static (api, caller, command) => api.Gets.Serve(caller, command));
         Add(CommandType.Logs, LogsCommand.Form, static (api, _, command) => api.Finder.ServeRead(command, LogViews.Of));
         Add(CommandType.History, HistoryCommand.Form, static (api, _, command) => api.Finder.ServeRead(command, HistoryPages.Of));
@@ -107,6 +108,7 @@ internal static class CommandTable
         Add(CommandType.CancelOverlap, CancelOverlapCommand.Form,
             static (api, caller, command) => api.Changes.CancelOverlap(caller, command));
         Add(CommandType.CancelKey, CancelKeyCommand.Form, static (api, caller, command) => api.JobKeys.Cancel(caller, command));
+        Add(CommandType.CheckKeyCancelled, CheckKeyCancelledCommand.Form, static (api, _, command) => api.JobKeys.Check(command));
         Add(CommandType.Signal, SignalCommand.Form, static (api, caller, command) => api.Signals.Serve(caller, command));
         Add(CommandType.DiscardSignal, DiscardSignalCommand.Form, static (api, caller, command) => api.Changes.Discard(caller, command));
         Add(CommandType.Operate, OperationCodec.Form, static (api, caller, command) => api.Changes.Operate(caller, command));

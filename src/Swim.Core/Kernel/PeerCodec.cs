@@ -42,6 +42,9 @@ internal static class PeerCodec
         Messages.Add(MessageType.TermVotes, TermVotes.Form);
         Messages.Add(MessageType.CheckRequests, CheckRequests.Form);
         Messages.Add(MessageType.CheckAnswers, CheckAnswers.Form);
+        Messages.Add(MessageType.ContinuationsRequest, ContinuationsRequest.Form);
+        Messages.Add(MessageType.ContinuationsResponse, ContinuationsResponse.Form);
+        Messages.Add(MessageType.AbandonedHandler, AbandonedHandler.Form);
         Messages.Add(MessageType.PeerBatch, new WireForm<PeerBatch>(1, WriteBatch, ReadBatch));
     }
 

@@ -182,6 +182,7 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
         while (dueMs <= NowMs && Stopwatch.GetElapsedTime(startedAt) < RoundMax)
         {
             var rows = await table.ClaimAsync(localPrefixes, cancel).ConfigureAwait(false);
+            rows.AddRange(await EarlierCancelFinder.ClaimAsync(table, rows, localPrefixes, cancel).ConfigureAwait(false));
             await Sender.SendWaitingAsync(table, rows, replaced, cancel).ConfigureAwait(false);
             dueMs = await table.FirstDueAsync(localPrefixes, cancel).ConfigureAwait(false);
         }

@@ -61,9 +61,14 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
     public Task<List<SwimOutboxRow>> ClaimHeldAsync(RowTag tag, CancellationToken cancel) => ClaimAsync(Unclaimed(tag), cancel);
 
     /// <summary>Streams the ID, name, request and creation time of waiting rows, including rows that are claimed or postponed.</summary>
-    public IAsyncEnumerable<SwimOutboxRow> ScanWaiting(List<string> tags, int countMax) => InDueOrder(WaitingWithTags(tags)).Take(countMax)
-        .Select(static row => new SwimOutboxRow { Id = row.Id, Name = row.Name, Request = row.Request, CreatedUnixMs = row.CreatedUnixMs })
-        .AsAsyncEnumerable();
+    public IAsyncEnumerable<SwimOutboxRow> ScanWaiting(List<string> tags, int countMax) => Scan(WaitingWithTags(tags), countMax);
+
+    /// <summary>Does the same for the cancellations that were created by <paramref name="untilMs"/>, or have been claimed before.</summary>
+    /// <remarks>A new row is due at time 0, so the index lets the query skip a backlog of later rows.</remarks>
+    public IAsyncEnumerable<SwimOutboxRow> ScanCancels(List<string> tags, long untilMs, int countMax) => Scan(
+        WaitingWithTags(tags).Where(
+            row => row.Name == CancelRows.Name && (row.DueUnixMs > 0 || (row.DueUnixMs == 0 && row.CreatedUnixMs <= untilMs))),
+        countMax);
 
     /// <summary>
     /// Adds waiting rows to a claim, even if they aren't due or another relay has claimed them. Returns those that exist.
@@ -216,6 +221,10 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
 
     private static IQueryable<SwimOutboxRow> InDueOrder(IQueryable<SwimOutboxRow> rows) =>
         rows.OrderBy(static row => row.DueUnixMs).ThenBy(static row => row.CreatedUnixMs);
+
+    private static IAsyncEnumerable<SwimOutboxRow> Scan(IQueryable<SwimOutboxRow> rows, int countMax) => InDueOrder(rows).Take(countMax)
+        .Select(static row => new SwimOutboxRow { Id = row.Id, Name = row.Name, Request = row.Request, CreatedUnixMs = row.CreatedUnixMs })
+        .AsAsyncEnumerable();
 
     private IQueryable<SwimOutboxRow> WaitingWithTags(List<string> tags) => Rows.Where(
         row => row.Aliases == null || !EF.Functions.Like(row.Aliases, "@%") || tags.Contains(row.Aliases.Substring(0, RowTag.Length)));

@@ -32,7 +32,7 @@ internal sealed class RowBatchSubmitter(SwimClient client, ILogger log, Cancella
 
     private readonly BlockedKeys _blocked = new();
 
-    // The results of the cancellations that have failed. A later row with the default rule would be skipped for the job to cancel.
+    // The results of the cancellations that have failed. A later row would be skipped in favor of the job to cancel.
     private readonly Dictionary<(string Namespace, string Key), RowResult> _failedCancellations = [];
 
     // Set when no node responds. The remaining rows then aren't sent, because each would fail in the same way after its own retries.
@@ -116,7 +116,8 @@ internal sealed class RowBatchSubmitter(SwimClient client, ILogger log, Cancella
         {
             var request = call.Submission.Request;
             if (_blocked.FailureOf(request) is { } earlier) call.Result = ResultOf(earlier);
-            else if (!request.HasKeyRule) call.Result = _failedCancellations.GetValueOrDefault(KeyOrder.KeyOf(request));
+            else if (request.IfKeyExists != V1.IfKeyExists.Replace)
+                call.Result = _failedCancellations.GetValueOrDefault(KeyOrder.KeyOf(request));
         }
 
         calls.RemoveAll(static call => call.Result is not null);

@@ -50,11 +50,15 @@ internal sealed class RowCoalescer(DbContext db)
     public void Clear() => _unsavedByKey.Clear();
 
     private static bool Overrides(Call later, Call earlier) =>
-        CancelRows.IsCancel(later.Request) || (later.Request.IfKeyExists == IfKeyExists.Replace && later.Row.Name == earlier.Row.Name);
+        CancelRows.IsCancel(later.Request) || (later.Request.IfKeyExists == IfKeyExists.Replace && IsSameWork(later, earlier));
 
     private static bool IsSkippedFor(Call later, Call earlier) =>
-        later.Row.Name == earlier.Row.Name && later.Request.IfKeyExists == earlier.Request.IfKeyExists
+        IsSameWork(later, earlier) && later.Request.IfKeyExists == earlier.Request.IfKeyExists
         && (later.Request.HasKeyRule || later.Row.HasBusinessKey);
+
+    // A continuation's key is unique only for its parent.
+    private static bool IsSameWork(Call later, Call earlier) =>
+        later.Row.Name == earlier.Row.Name && later.Request.After == earlier.Request.After;
 
     private sealed record Call(SwimOutboxRow Row, SubmitWorkflowRequest Request, TransactionState? DependsOn);
 }

@@ -44,6 +44,22 @@ public sealed class RollbackTests
     }
 
     [Fact]
+    public async Task A_replaced_order_is_compensated_before_its_replacement_starts()
+    {
+        await using var cluster = Billing.Cluster(out var journal, out _);
+        var options = new FlowOptions { Name = "order", Key = "order", IfKeyExists = KeyRule.Replace };
+        var first = (await cluster.Client.StartAsync(Waiting, 7, options)).Workflow;
+        await cluster.SettleAsync();
+
+        var second = (await cluster.Client.StartAsync(Waiting, 8, options)).Workflow;
+        await cluster.SettleAsync();
+
+        var end = await first.StatusAsync();
+        Assert.Equal((WorkflowState.Cancelled, second.Id), (end.State, end.SupersededBy));
+        Assert.Equal(["reserve 7", "charge 7", "refund 7", "release h7", "reserve 8", "charge 8"], journal.Lines);
+    }
+
+    [Fact]
     public async Task A_success_undoes_nothing_until_somebody_asks()
     {
         await using var cluster = Billing.Cluster(out var journal, out _);

@@ -1,4 +1,5 @@
 using Swim.Application.Tests.Outbox;
+using Swim.Client.Flows;
 using Swim.Client.Workflows;
 using Swim.Cluster.Tests;
 using Swim.EntityFrameworkCore;
@@ -181,20 +182,105 @@ public sealed class CancellationTests(Databases databases)
         Assert.Equal([2], _runs);
     }
 
-    [Fact]
-    public async Task Cancelling_the_key_of_a_continuation_is_logged()
+    [Theory, InlineData(KeyRule.Once), InlineData(KeyRule.SkipWhileOpen)]
+    public async Task A_row_does_not_overtake_a_cancellation_that_is_postponed(KeyRule rule)
     {
         await using var shop = await StartAsync();
-        var parent = await shop.Client.EnqueueAsync<Feeds>(f => f.Read(1), new() { Delay = Minute });
-        await shop.Client.EnqueueAsync<Feeds>(f => f.Read(2), new() { After = parent.Id, Key = "next" });
-        await shop.Client.CancelByKeyAsync("other");
-        await shop.Client.CancelByKeyAsync("next");
-        Assert.Single(shop.Services.GetRequiredService<KeptLines>().All, static line => line.Event == 2066);
+        var options = new JobOptions { Key = "order", IfKeyExists = rule, Delay = 5 * Minute };
+        await shop.Client.EnqueueAsync<Feeds>(f => f.Read(1), options);
+        await shop.AdvanceAsync(Minute);
+        var db = shop.Db();
+        db.Cancel("order");
+        var cancellation = db.Outbox.Local.Single();
+        cancellation.DueUnixMs = cancellation.CreatedUnixMs + 60_000;
+        db.Enqueue<Feeds>(f => f.Read(2), options);
+        await db.SaveChangesAsync();
+        await shop.AdvanceAsync(7 * Minute);
+        Assert.Equal([2], _runs);
     }
 
-    private async Task<SwimTestCluster> StartAsync() =>
+    [Fact]
+    public async Task Cancelling_a_key_reaches_the_continuations_of_every_parent_and_frees_the_key()
+    {
+        await using var shop = await StartAsync(nodes: 5);
+        var continuations = new List<(JobOptions Options, string Id)>();
+        for (var parents = 0; parents < 4; parents++)
+        {
+            var parent = await shop.Client.EnqueueAsync<Feeds>(f => f.Read(0), new() { Delay = Minute });
+            var options = new JobOptions { After = parent.Id, Key = "next" };
+            continuations.Add((options, (await shop.Client.EnqueueAsync<Feeds>(f => f.Read(1), options)).Id));
+        }
+
+        Assert.Empty(await shop.Client.CancelByKeyAsync("other"));
+        Assert.Equal(continuations.Select(static next => next.Id).Order(), (await shop.Client.CancelByKeyAsync("next")).Order());
+        Assert.False((await shop.Client.EnqueueAsync<Feeds>(f => f.Read(2), continuations[0].Options)).IsExisting);
+        Assert.True((await shop.Client.EnqueueAsync<Feeds>(f => f.Read(3), continuations[0].Options)).IsExisting);
+        await shop.AdvanceAsync(2 * Minute);
+        Assert.Equal([0, 0, 0, 0, 2], _runs.Order());
+    }
+
+    [Fact]
+    public async Task A_cancellation_applies_to_the_continuations_in_the_outbox_that_precede_it()
+    {
+        await using var shop = await StartAsync();
+        var parents = new List<JobOptions>();
+        for (var count = 0; count < 3; count++)
+        {
+            var parent = await shop.Client.EnqueueAsync<Feeds>(f => f.Read(0), new() { Delay = count * Minute });
+            parents.Add(new JobOptions { After = parent.Id, Key = "next" });
+        }
+
+        await shop.Client.EnqueueAsync<Feeds>(f => f.Read(1), parents[1]);
+        await shop.AdvanceAsync(Minute / 10);
+        await using var slow = shop.Services.CreateAsyncScope();
+        var late = slow.ServiceProvider.GetRequiredService<ShopDb>();
+        late.Enqueue<Feeds>(f => f.Read(2), parents[0]);
+        shop.Db().Cancel("next");
+        shop.Db().Enqueue<Feeds>(f => f.Read(3), parents[1]);
+        shop.Db().Enqueue<Feeds>(f => f.Read(4), parents[2]);
+        await shop.Db().SaveChangesAsync();
+        await shop.AdvanceAsync(Minute / 10);
+        await late.SaveChangesAsync();
+        await shop.AdvanceAsync(3 * Minute);
+        Assert.Equal([0, 0, 0, 3, 4], _runs.Order());
+    }
+
+    [Fact]
+    public async Task A_reused_key_stays_taken_after_a_job_that_was_open_beyond_the_retention_period()
+    {
+        await using var shop = new SwimTestCluster(swim => swim.AddTasks<Feeds>().Services.AddSingleton(_runs));
+        var options = new JobOptions { Key = "order", Delay = TimeSpan.FromDays(10) };
+        await shop.Client.EnqueueAsync<Feeds>(f => f.Read(1), options);
+        await shop.Client.CancelByKeyAsync("order");
+        var job = await shop.Client.EnqueueAsync<Feeds>(f => f.Read(2), options);
+        await shop.AdvanceAsync(TimeSpan.FromDays(16));
+        Assert.Equal([2], _runs);
+        Assert.Equal(job.Id, (await shop.Client.EnqueueAsync<Feeds>(f => f.Read(3), options)).Id);
+        await shop.AdvanceAsync(TimeSpan.FromDays(4));
+        Assert.False((await shop.Client.EnqueueAsync<Feeds>(f => f.Read(3), options)).IsExisting);
+    }
+
+    [Fact]
+    public async Task A_cancelled_entity_rejects_signals_until_its_key_has_a_new_run()
+    {
+        await using var shop = new SwimTestCluster(swim => swim.AddTasks<Feeds>().AddWorkflows<Cart>().Services.AddSingleton(_runs));
+        var cart = shop.Client.Entity("cart", (Cart c) => c.RunAsync());
+        await cart.SignalAsync(Cart.Added, 1);
+        await shop.SettleAsync();
+        await shop.Client.CancelByKeyAsync("cart");
+        foreach (var state in new[] { WorkflowState.Cancelling, WorkflowState.Cancelled })
+        {
+            Assert.Equal(state, (await (await cart.StartAsync()).StatusAsync()).State);
+            Assert.Equal("WORKFLOW_ENDED", (await Assert.ThrowsAsync<SwimException>(() => cart.SignalAsync(Cart.Added, 2))).Code);
+            await shop.AdvanceAsync(2 * Minute);
+        }
+
+        Assert.Equal([1], _runs);
+    }
+
+    private async Task<SwimTestCluster> StartAsync(int nodes = 1) =>
         Shops.Start(
-            await databases.NewAsync(Databases.Sqlite),
+            await databases.NewAsync(Databases.Sqlite), nodes: nodes,
             more: swim => swim.AddTasks<Feeds>().AddWorkflows<Booking>().Services.AddSingleton(_runs));
 
     internal sealed class Booking(WorkflowContext wf)
@@ -204,6 +290,25 @@ public sealed class CancellationTests(Databases databases)
         {
             await wf.EnqueueAsync<Feeds>(f => f.Read(2), new() { Key = "order" });
             await wf.EnqueueAsync<Feeds>(f => f.Read(3), new() { Key = "order" });
+        }
+    }
+
+    internal sealed class Cart(WorkflowContext wf)
+    {
+        public static readonly SwimEvent<int> Added = new("added");
+
+        [SwimWorkflow("cart")]
+        public async Task RunAsync()
+        {
+            wf.On(Added, async item => await wf.CallAsync((Feeds f) => f.Read(item)));
+            try
+            {
+                await wf.WaitUntilAsync(() => false);
+            }
+            finally
+            {
+                await wf.CleanupDelayAsync(Minute);
+            }
         }
     }
 

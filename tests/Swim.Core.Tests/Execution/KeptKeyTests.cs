@@ -137,6 +137,75 @@ public sealed class KeptKeyTests
         Assert.True(TaskOf(first).State is TaskState.Cancelled or TaskState.Failed);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_preempted_handler_that_goes_on_gives_up_its_slot_but_is_not_started_again(bool hasFailed)
+    {
+        var first = Preempt();
+        _node.End(_node.Assigned.Dequeue());
+        _node.Pass(900_000);
+        Assert.Empty(_node.Assigned);
+
+        _node.End(first, hasFailed);
+        _node.Pass(500);
+
+        Assert.Equal((hasFailed ? 1 : 0, !hasFailed), (_node.Assigned.Count, TaskOf(first).State == TaskState.Succeeded));
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_preempted_handler_that_goes_on_can_still_time_out_or_be_cancelled(bool isCancelled)
+    {
+        var first = Preempt(""","timeout_ms":20000""");
+        if (isCancelled) _node.Ask(new CancelCommand("default", first.Dispatch.Attempt.Workflow));
+        _node.Pass(30_000);
+
+        Assert.Equal(isCancelled ? TaskState.Cancelled : TaskState.Failed, TaskOf(first).State);
+    }
+
+    [Fact]
+    public void The_retry_of_a_hung_process_waits_until_that_is_killed()
+    {
+        _node.IsSupervised = true;
+        Begin(Retried, tasks: 1);
+        _node.SameId = "other";
+        var other = _node.Connect();
+        _node.Pass(20_000);
+        Assert.Empty(_node.Assigned);
+        Assert.Equal((true, 0), (_node.LoadOf("w").Hangs, _node.LoadOf("w").Attempts));
+
+        _node.Say(0, new WorkerExited("w"));
+        _node.Pass(1_900);
+
+        Assert.Equal(other, Assert.Single(_node.Assigned).Connection);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_manual_retry_is_rejected_until_the_handler_has_returned_or_its_worker_is_gone(bool isGone)
+    {
+        var first = Begin(""","timeout_ms":2000""", tasks: 1);
+        var retry = new RetryCommand("default", first.Dispatch.Attempt.Workflow);
+        _node.Pass(900_000);
+        Assert.Equal("STILL_RUNNING", Assert.IsType<Refused>(_node.Ask(retry)).Code);
+
+        if (isGone) _node.Say(first.Connection, new WorkerGone());
+        else _node.End(first, hasFailed: true);
+        _node.Pass(isGone ? 4_000 : 0);
+
+        Assert.IsType<Operated>(_node.Ask(retry));
+    }
+
+    // Returns the preempted attempt, after the urgent one has taken the only slot.
+    private AssignToWorker Preempt(string fields = "")
+    {
+        _node.Connect();
+        _node.Ask(_node.Submission(fields: ""","preemptible":true""" + fields));
+        _node.Pass(500);
+        var first = _node.Assigned.Dequeue();
+        _node.Ask(_node.Submission(fields: ""","priority":"high" """));
+        _node.Pass(6_000);
+        Assert.NotEqual(first.Dispatch.Attempt.Workflow, Assert.Single(_node.Assigned).Dispatch.Attempt.Workflow);
+        return first;
+    }
+
     private AssignToWorker Begin(string fields, int tasks = 2)
     {
         _node.Connect(slots: 2);

@@ -18,6 +18,7 @@ internal sealed class WorkerKernel
     private static readonly NodeId Self = new(1);
 
     private readonly StateKernel _kernel;
+    private readonly SchedulerCore _scheduler;
     private readonly PriorityQueue<NodeTimer, long> _timers = new();
     private long _ticks;
     private long _number;
@@ -25,8 +26,8 @@ internal sealed class WorkerKernel
 
     public WorkerKernel(bool hasBreakers = false)
     {
-        var scheduler = new SchedulerCore(0) { HasWorkerBreakers = hasBreakers };
-        _kernel = new(Self, new ReplicaCore(new ReplicaSettings(Self, 7), new Prng(3)), scheduler);
+        _scheduler = new SchedulerCore(0) { HasWorkerBreakers = hasBreakers };
+        _kernel = new(Self, new ReplicaCore(new ReplicaSettings(Self, 7), new Prng(3)), _scheduler);
         var self = new MemberRecord(Self, 1, 0, MemberState.Alive, new MemberMeta("n", "h", 1, 2, 3, "", 0) { Level = ClusterVersion.Latest });
         _kernel.Start(Now);
         _kernel.OnMembers(Now, new MembersSnapshot(1, ImmutableSortedDictionary<NodeId, MemberRecord>.Empty.Add(Self, self), 1));
@@ -45,13 +46,22 @@ internal sealed class WorkerKernel
     /// <summary>The ID of all workers; null gives each its own.</summary>
     public string? SameId { get; set; }
 
+    /// <summary>True if workers connect as the processes of an elastic pool.</summary>
+    public bool IsSupervised { get; set; }
+
+    /// <summary>The load of each worker, by which its pool decides to kill it.</summary>
+    public WorkerLoad LoadOf(string worker) => _scheduler.LoadOf(worker);
+
     private Now Now => new(_ticks, 1_700_000_000_000 + (_ticks / Now.TicksPerMs));
 
     /// <summary>A worker of the task a:b connects. Gives its connection.</summary>
     public long Connect(int slots = 1, string[]? capabilities = null, TimeSpan heartbeatTimeout = default, string? token = null)
     {
         var pool = new ServedPool("a", slots, [new HandlerOffer("a:b", 1, TimeSpan.FromHours(1), heartbeatTimeout)]);
-        Say(++_number, new WorkerHello(SameId ?? $"w{_number}", [pool], capabilities ?? [], token is null ? [] : [token]));
+        Say(++_number, new WorkerHello(SameId ?? $"w{_number}", [pool], capabilities ?? [], token is null ? [] : [token])
+        {
+            IsSupervised = IsSupervised,
+        });
         return _number;
     }
 

@@ -17,7 +17,7 @@ internal static class PeerSamples
     /// <summary>At least one of every message.</summary>
     public static IEnumerable<PeerMessage> All() =>
         OfLevelZero().Concat(OfWorkers()).Concat(OfOperations()).Concat(OfLevelThree()).Concat(OfLevelFour()).Concat(OfLevelFive())
-            .Concat(OfLevelSix()).Concat(LimitHandoverSamples.All()).Concat(OfWithdrawal());
+            .Concat(OfLevelSix()).Concat(LimitHandoverSamples.All()).Concat(OfWithdrawal()).Concat(OfKeysAndAttempts());
 
     /// <summary>The messages of an owner without room, which need language level 7.</summary>
     private static IEnumerable<PeerMessage> OfWithdrawal() =>
@@ -25,6 +25,15 @@ internal static class PeerSamples
         new RoomRequest(IsWithdrawn: true),
         new RoomResponse(Room.Ample),
         new RoomResponse(Room.None) { Share = new WorkSize(1L << 30, 1L << 36) },
+    ];
+
+    /// <summary>The messages about the keys of continuations and about abandoned handlers, which need language level 7.</summary>
+    private static IEnumerable<PeerMessage> OfKeysAndAttempts() =>
+    [
+        new Forward(1, new CheckKeyCancelledCommand("default", "k", new CallId(7, 8))),
+        new ContinuationsRequest(1, "default", "k", new CallId(7, 8)),
+        new ContinuationsResponse(1, [Workflow]),
+        new AbandonedHandler(Attempt, IsRunning: true),
     ];
 
     /// <summary>The messages and fields that need language level 6.</summary>

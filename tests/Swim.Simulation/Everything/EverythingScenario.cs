@@ -149,6 +149,9 @@ internal static class EverythingScenario
         var keys = new ReusableKeysChecker(transcript, cluster.Evidence);
         new ReusableKeyClient(cluster, transcript, keys, "busy").Start(until / 2, (until / 2) + (8 * Second));
         new ReusableKeyClient(cluster, transcript, keys, "calm").Start(WorkFrom, until);
-        return [.. checkers, keys];
+        var freed = new FreedKeysChecker(transcript, cluster.Evidence);
+        new RebookingClient(cluster, freed, "booked directly", isDirect: true).Start(WorkFrom, until);
+        new RebookingClient(cluster, freed, "booked by outbox", isDirect: false).Start(WorkFrom, until);
+        return [.. checkers, keys, freed];
     }
 }

@@ -13,8 +13,8 @@ namespace Swim.Core.Api;
 /// <param name="SetBackMs">How far the machines' clocks are behind the cluster's time, because they were set back.</param>
 internal readonly record struct CallClock(long WallMs, long SetBackMs)
 {
-    // How far a caller's clock may be ahead. A call that is further ahead would outrank calls that others haven't made yet.
-    private const long SkewUsMax = 500 * CallId.UsPerMs;
+    /// <summary>How far a caller's clock may be ahead. A call from further ahead would outrank calls that are yet to be made.</summary>
+    public const long SkewUsMax = 500 * CallId.UsPerMs;
 
     // No call is accepted this far ahead. If such a call is stored, the clock must have been set back since.
     private const long ImplausibleUs = 4 * SkewUsMax;

@@ -17,7 +17,7 @@ namespace Swim.Core.Api;
 /// </remarks>
 internal sealed class JobKeyServer(
     TurnContext turn, CellStore store, RunWriter writes, JobKeyEnforcer keyRules, PlannerRole plannerRole, DurabilityWaitTable waits,
-    WriterCap writerCap, KeyHistory history, ClockMonitor clock)
+    WriterCap writerCap, KeyHistory history, ClockMonitor clock, ContinuationCanceller continuations)
 {
     // Error: CALL_OUT_OF_ORDER (workflow state). The time in `call_id` conflicts with earlier calls for this job key.
     // Remedy: Repeat the call with the error's `call_id`, and without `call_is_new`.
@@ -31,9 +31,9 @@ internal sealed class JobKeyServer(
 
     private CallClock Clock => new(turn.Now.WallMs, clock.AgreedSetBackMs);
 
-    /// <summary>Returns true if the submission has a plain key that a user has chosen, and isn't a continuation.</summary>
+    /// <summary>Returns true if the submission has a plain key that a user has chosen.</summary>
     public static bool HasPlainUserKey(SubmitCommand submit) =>
-        submit is { Key.Length: > 0, Options: null or { IsReusable: false, After: null } } && KeyArbiter.HasUserKey(submit)
+        submit is { Options: null or { IsReusable: false }, HasUserKey: true }
         && !Array.Exists(HangfireRecordPrefixes, prefix => submit.Key.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>Returns the call ID with the current time, or with the first time after the key's latest call if that is later.</summary>
@@ -145,10 +145,30 @@ internal sealed class JobKeyServer(
         history.Write(KeyRecord.OfCancellation(cancel.Namespace, cancel.Place), cancel.Call);
         var cancelled = keyRules.Cancel(jobs, FindCancellation(cancel.Place)!, cancel.By);
         if (turn.IsInMinorityOrDemoted) return MinorityAnswers.CancellationUnconfirmed;
-        var reply =
-            new Operated(AckLevel.None, [.. cancelled.Take(Operated.NamedMax).Select(static job => job.Id.ToString())], cancelled.Count);
-        // Any owner with the cancellation record derives from it which jobs are cancelled, so the reply waits only for that record to be
-        // durable.
+        var ids = cancelled.ConvertAll(static job => job.Id);
+        if (!store.System.Level.IsActive(ClusterVersion.V7) || GeneratedKeyPrefixes.Matches(cancel.Key))
+            return AcknowledgeCancellation(caller, cancel, ids);
+
+        // A new call follows every continuation that is stored, although the clocks of their owners may be somewhat ahead.
+        var recordedUs = KeyedJobs.UnixUsOf(FindCancellation(cancel.Place)!.Timestamp);
+        var before = cancel.IsNewCall ? cancel.Call with { UnixUs = recordedUs + CallClock.SkewUsMax } : cancel.Call;
+        continuations.Cancel(cancel, before, (more, failure) =>
+            caller.SendReply(turn, failure ?? AcknowledgeCancellation(caller, cancel, [.. ids, .. more])));
+        return null;
+    }
+
+    /// <summary>Tells the owner of a continuation whether a cancellation has overtaken its call.</summary>
+    public Reply Check(CheckKeyCancelledCommand check) => turn.Placement.Acts(check.Bucket)
+        ? OperationHandler.Done with { Count = FindCancellation(check.Place)?.Call > check.Call ? 1 : 0 }
+        : OwnerRejections.NotOwner;
+
+    // Any owner with the cancellation record derives from it which jobs are cancelled, so the reply waits only for that record to be
+    // durable.
+    private Reply? AcknowledgeCancellation(CommandOrigin caller, CancelKeyCommand cancel, List<WorkflowId> cancelled)
+    {
+        if (FindCancellation(cancel.Place) is null) return OwnerRejections.NotOwner;
+        var names = cancelled.Take(Operated.NamedMax).Select(static id => id.ToString());
+        var reply = new Operated(AckLevel.None, [.. names], cancelled.Count);
         return waits.Add(waits.CreateTombstoneWait(caller, CancellationRecord.IdOf(cancel.Place)) with { PreparedReply = reply });
     }
 

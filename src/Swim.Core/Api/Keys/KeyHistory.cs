@@ -18,8 +18,8 @@ internal sealed class KeyHistory(TurnContext turn, CellStore store, RunWriter wr
     // Only a badly wrong clock leaves a call this far ahead. Its record would outrank every new call, so it is ignored until it expires.
     private const long AheadUsMax = 3_600_000 * CallId.UsPerMs;
 
-    // Keeps the expiry time within the range of a timestamp.
-    private static readonly TimeSpan LifetimeMax = TimeSpan.FromDays(36_500);
+    /// <summary>Keeps the expiry time within the range of a timestamp.</summary>
+    public static readonly TimeSpan LifetimeMax = TimeSpan.FromDays(36_500);
 
     /// <summary>
     /// Returns the places that must be in memory before the key rules can serve a command. Loading them can reveal further places.
@@ -51,13 +51,14 @@ internal sealed class KeyHistory(TurnContext turn, CellStore store, RunWriter wr
 
     /// <summary>
     /// Records a call, unless a later one is already recorded. <paramref name="retention"/> is the retention of the call's job, if it has
-    /// its own.
+    /// its own. A record of the same call that was written before <paramref name="renewsBefore"/> starts its lifetime again.
     /// </summary>
-    public void Write(KeyRecord record, CallId id, TimeSpan retention = default)
+    public void Write(KeyRecord record, CallId id, TimeSpan retention = default, HlcTimestamp renewsBefore = default)
     {
         // The place is still archived at this point only if its history file is unreadable.
         if (BucketOf(record.Place) is not { } bucket || bucket.MustLoad(record.Place)) return;
-        if (!IsPlausible(id) || CancellationRecord.Find(bucket, record.ShadowPlace)?.Call >= id) return;
+        var latest = CancellationRecord.Find(bucket, record.ShadowPlace);
+        if (!IsPlausible(id) || latest?.Call > id || (latest?.Call == id && latest.Timestamp >= renewsBefore)) return;
 
         // A tombstone expires one grace period after its creation time, so a time in the future makes it outlive the earlier jobs.
         var settings = turn.Settings.Forgetting;

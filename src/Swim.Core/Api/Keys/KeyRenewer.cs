@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 using Swim.Core.State;
 using Swim.Core.Workflows;
 
@@ -8,27 +9,70 @@ namespace Swim.Core.Api;
 /// <summary>
 /// Lets a call with a plain key store a new job after the key's job was cancelled. The cancelled job keeps the key's place (placement
 /// hash), so the call becomes one with the reusable rule <see cref="KeyPolicy.Renewed"/>. A key record names that call, and every further
-/// call with the key becomes a repetition of it, until its job is cancelled too. See docs/internals/jobs.md.
+/// call with the key becomes a repetition of it, until its job is cancelled too. A continuation stays in its parent's bucket, so
+/// it takes the next of a series of places instead. See docs/internals/jobs.md.
 /// </summary>
-internal sealed class KeyRenewer(CellStore store, KeyHistory history, JobKeyServer keys)
+internal sealed class KeyRenewer(CellStore store, KeyHistory history, JobKeyServer keys, ArchiveLoader loads)
 {
     // Bounds the walk from a job to its replacements, which can form a cycle after a partition.
     private const int HopsMax = 16;
+
+    // How often the key of a continuation can be used with one parent.
+    private const int UsesMax = 100;
+
+    private static readonly Refused UsedTooOften = new(
+        RefusalReason.FailedPrecondition, "KEY_TAKEN",
+        $"{UsesMax} continuations with this key and this parent have been cancelled, which is the limit. Choose another key.");
 
     /// <summary>
     /// Returns the places that must be in memory before a command with a plain key is served. Loading them can reveal further places.
     /// </summary>
     public IEnumerable<ulong> PlacesFor(BucketCommand command) => command switch
     {
-        SubmitCommand submit when JobKeyServer.HasPlainUserKey(submit) => PlacesForCall(submit),
+        SubmitCommand submit when JobKeyServer.HasPlainUserKey(submit) =>
+            submit.Options?.After is null ? PlacesForCall(submit) : PlacesForContinuation(submit),
         FindCommand find when !history.HasOpenSuccessor(find) => PlacesOfRenewal(find.Namespace, find.Place),
         _ => [],
     };
 
-    /// <summary>Returns the submission unchanged, unless its key has been renewed or this call renews it.</summary>
-    public SubmitCommand Resolve(SubmitCommand submit)
+    /// <summary>Serves the submission unchanged, unless its key has been renewed or this call renews it.</summary>
+    public Reply? Serve(CommandOrigin caller, SubmitCommand submit, SubmissionServer submissions)
     {
-        if (!JobKeyServer.HasPlainUserKey(submit) || store.Find(submit.Bucket) is not { } bucket) return submit;
+        if (!JobKeyServer.HasPlainUserKey(submit)) return submissions.Serve(caller, submit);
+        if (submit.Options?.After is null) return submissions.Serve(caller, Resolve(submit));
+        var places = UsesOf(submit).ToList();
+        return places.Count > UsesMax
+            ? UsedTooOften
+            : submissions.Serve(caller, places.Count == 1 ? submit : submit with { Id = submit.Id with { Place = places[^1] } });
+    }
+
+    /// <summary>
+    /// Makes the record of a renewal outlive the job that has just finished, however long that was open. If the record is archived, this
+    /// calls <paramref name="onLoaded"/> once it is in memory.
+    /// </summary>
+    public void Retain(WorkflowCells job, Action onLoaded)
+    {
+        var record = KeyRecord.OfRenewal(job.Submission!.Namespace, job.KeyPlace);
+        if (job.HasKeptMark) return;
+        if (loads.MustLoad(record.Place))
+        {
+            loads.TryLoad([record.Place], 0, isRead =>
+            {
+                if (isRead) onLoaded();
+            });
+            return;
+        }
+
+        // A failed entity keeps its key until it is deleted. The record has no effect after that.
+        var isEntity = job.Method is not null && KeptFailures.IsAlwaysKept(job);
+        var retention = isEntity ? KeyHistory.LifetimeMax : job.Definition!.Retention ?? TimeSpan.Zero;
+        history.Write(record, job.Call, retention, renewsBefore: job.OfKind(CellKind.Status).Select(static cell => cell.Timestamp)
+            .Append(job.Created).Max());
+    }
+
+    private SubmitCommand Resolve(SubmitCommand submit)
+    {
+        if (store.Find(submit.Bucket) is not { } bucket) return submit;
         var (call, first) = (submit.Options?.Call ?? default, bucket.HolderOf(submit.KeyPlace, submit.Namespace, submit.Key));
         if (RenewedKeys.FindJob(bucket, submit.Namespace, submit.Key) is not var (job, renewal))
             return first is { } holder && Renews(submit, holder) ? Renew(submit, previous: default) : submit;
@@ -68,7 +112,8 @@ internal sealed class KeyRenewer(CellStore store, KeyHistory history, JobKeyServ
     private CallId? CancellationOf(SubmitCommand submit, WorkflowId holder)
     {
         var id = SuccessionOf(holder).Last();
-        var byKey = history.Read(KeyRecord.OfCancellation(submit.Namespace, submit.KeyPlace));
+        var isContinuation = submit.Options?.After is not null;
+        var byKey = isContinuation ? null : history.Read(KeyRecord.OfCancellation(submit.Namespace, submit.KeyPlace));
         if (store.Find(id) is not { Submission: not null } job)
         {
             return store.Find(submit.Bucket)!.Tombstones.Find(id) is { } cell
@@ -78,6 +123,9 @@ internal sealed class KeyRenewer(CellStore store, KeyHistory history, JobKeyServ
         }
 
         if (job.Cause is not (StopCause.Cancelled or StopCause.KeepEffects)) return null;
+
+        // The key's records are in another bucket. A call that precedes the cancellation is cancelled when it is stored.
+        if (isContinuation) return job.Call == default ? CallAt(job.Created) : job.Call;
         if (byKey is not null && job.IsCancelledBy(byKey)) return byKey.Call;
         return CallAt(job.EnteredPhase?.Timestamp ?? job.Find(CellKind.Phase, default)!.Timestamp);
     }
@@ -93,6 +141,24 @@ internal sealed class KeyRenewer(CellStore store, KeyHistory history, JobKeyServ
             id = next;
         }
     }
+
+    // Returns the places of the cancelled continuations that this call follows, and then the place of the key's current use.
+    private IEnumerable<ulong> UsesOf(SubmitCommand submit)
+    {
+        var place = submit.Id.Place;
+        for (var uses = 0; uses <= UsesMax; uses++)
+        {
+            yield return place;
+            if (HolderAt(submit, place) is not { } holder || !Renews(submit, holder)) yield break;
+            place = Buckets.InSameBucket(place, StableHash.Of(place, 1UL));
+        }
+    }
+
+    private WorkflowId? HolderAt(SubmitCommand submit, ulong place) =>
+        store.Find(submit.Bucket)?.HolderOf(place, submit.Namespace, submit.Key);
+
+    private IEnumerable<ulong> PlacesForContinuation(SubmitCommand submit) => UsesOf(submit).SelectMany(
+        place => HolderAt(submit, place) is { } holder ? SuccessionOf(holder).Select(static id => id.Place) : [place]);
 
     private IEnumerable<ulong> PlacesOfRenewal(string @namespace, ulong keyPlace)
     {

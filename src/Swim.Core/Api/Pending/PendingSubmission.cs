@@ -13,4 +13,7 @@ internal readonly record struct PendingSubmission(CommandOrigin Caller, SubmitCo
 
     /// <summary>True if an owner of the submission's sender has confirmed that the sender is running.</summary>
     public bool IsSenderConfirmed { get; init; }
+
+    /// <summary>For a continuation, whether its key was cancelled after its call. It is null until the key's owners answer.</summary>
+    public bool? IsKeyCancelled { get; init; }
 }

@@ -1,3 +1,4 @@
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.State;
@@ -29,7 +30,7 @@ internal sealed class MinorityWork(TurnContext turn, CellStore store, Replicatio
         if (cells!.MethodRoot is not null) return false;
 
         // A lock must expire on each side, or it would stay taken for as long as the partition lasts.
-        if (root.Submission?.Key.StartsWith(KeyArbiter.LockPrefix, StringComparison.Ordinal) == true) return false;
+        if (root.Submission?.Key.StartsWith(GeneratedKeyPrefixes.HangfireLock, StringComparison.Ordinal) == true) return false;
 
         // Applications save their schedules on both sides, and each side would submit the same occurrence.
         if (ScheduleVersions.IsSchedule(root.Id) || (root.Submission is { Key: var key } && Timetables.IsRunKey(key))) return true;
@@ -42,7 +43,7 @@ internal sealed class MinorityWork(TurnContext turn, CellStore store, Replicatio
     // that arrive after this node has noticed, and only from level 7.
     private bool SharesKey(WorkflowCells root) =>
         root is { HasReusableKey: true, AwaitsKey: false, Phase: WorkflowPhase.Active, Submission.Key: var key }
-        && !KeyArbiter.HasGeneratedPrefix(key) && store.System.Level.IsActive(ClusterVersion.V7);
+        && !GeneratedKeyPrefixes.Matches(key) && store.System.Level.IsActive(ClusterVersion.V7);
 
     private bool IsNew(WorkflowCells root, MinoritySide side, List<NodeId> otherOwners)
     {

@@ -95,6 +95,9 @@ internal sealed partial class Bucket
     /// <summary>The index of reusable job keys, or null until a workflow has such a key.</summary>
     internal KeyIndex? ReusableKeys { get; set; }
 
+    /// <summary>The index of the job keys of the continuations in memory, or null until there is one.</summary>
+    internal KeyIndex? ContinuationKeys { get; set; }
+
     /// <summary>
     /// The cutoff for writer IDs that were removed because the causal context had too many. An ID that its node replaced at or before this
     /// time isn't added to the context again. The value isn't persisted.

@@ -113,10 +113,20 @@ internal sealed partial class WorkflowCells
         _extras.IsContinuation |= options.After is not null;
         _extras.HasFailureHandler |= options.FailureHandler.Length > 0;
         _extras.IsSuccessor |= options.FirstRun is not null;
+        if (options.After is not null && submission.Key.Length > 0 && _extras.ContinuationKey == 0) CacheContinuationKey(submission);
         if (_extras.ReusableKey is not null) return;
 
         // A successor shares the key of the first run that it descends from.
         _extras.ReusableKey = options.IsReusable ? WorkflowId.PlaceOf(submission.Namespace, submission.Key) : options.FirstRun?.Place;
         if (HasReusableKey) ChargeMemory(MemoryAccount.PerKeyEntry);
+    }
+
+    // A successor waits for its previous run, but counts only if its chain began with a continuation. The key's bucket has the others.
+    private void CacheContinuationKey(DefinitionValue submission)
+    {
+        var keyPlace = WorkflowId.PlaceOf(submission.Namespace, submission.Key);
+        if (submission.Options!.IsReusable || submission.Options.FirstRun?.Place == keyPlace) return;
+        _extras!.ContinuationKey = keyPlace;
+        ChargeMemory(MemoryAccount.PerKeyEntry);
     }
 }

@@ -139,6 +139,9 @@ internal sealed partial class WorkflowCells
         /// <summary>The placement hash of the workflow's job key if that key is reusable, and otherwise null.</summary>
         public ulong? ReusableKey { get; set; }
 
+        /// <summary>The placement hash of a continuation's job key, and otherwise 0.</summary>
+        public ulong ContinuationKey { get; set; }
+
         public bool IsContinuation { get; set; }
 
         /// <summary>True once a continuation no longer waits for its parent.</summary>

@@ -156,6 +156,7 @@ internal sealed partial class WorkflowCells
     {
         Resources.PinnedPayloads.OnRemoved(this);
         if (HasReusableKey) OwningBucket?.ReusableKeys?.Remove(KeyPlace, Id);
+        if (_extras is { ContinuationKey: not 0 and var keyPlace }) OwningBucket?.ContinuationKeys?.Remove(keyPlace, Id);
         var freedBytes = _memoryBytes;
         ChargeMemory(-freedBytes);
         if (_parsedDefinition is { } parsed && !_isRemoved) Resources.Memory.Release(parsed);
@@ -388,6 +389,8 @@ internal sealed partial class WorkflowCells
         PreserveOriginal(cell);
         UpdateExtras(cell, isNew: !position.IsFound);
         if (HasReusableKey && OwningBucket is { } bucket) (bucket.ReusableKeys ??= new()).Add(KeyPlace, Id);
+        if (_extras is { ContinuationKey: not 0 and var keyPlace } && OwningBucket is { } owner)
+            (owner.ContinuationKeys ??= new()).Add(keyPlace, Id);
         PutWithTemplate(position, cell);
         Observer?.OnCellChanged(cell.Key);
         if (cell.Key.Kind == CellKind.Definition) _submission = null;

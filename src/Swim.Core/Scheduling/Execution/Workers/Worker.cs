@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Scheduling;
 
@@ -19,6 +20,9 @@ internal sealed class Worker(long connection, WorkerHello hello)
 
     /// <summary>The attempts that the worker hasn't been released from, by token.</summary>
     public Dictionary<string, WorkerAttempt> Attempts { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The attempts that were finished without their handlers, which are still running, by token.</summary>
+    public Dictionary<string, AttemptId> Abandoned { get; } = new(StringComparer.Ordinal);
 
     public bool IsConnected { get; set; } = true;
 
@@ -52,7 +56,7 @@ internal sealed class Worker(long connection, WorkerHello hello)
         IsHeard = IsResponsive && HasAnsweredPing,
         IsRetired = IsRetired,
         Hangs = IsHung,
-        Attempts = Attempts.Count,
+        Attempts = IsHung ? Attempts.Values.Count(static attempt => attempt.HasEnded || !attempt.IsHung) : Attempts.Count,
         Usage = Slots.Max(static slots => (double)slots.Busy / slots.Count),
         Backlog = Slots.Max(static slots => (double)slots.Group.Ledger.Unmet / slots.Count),
     };

@@ -61,8 +61,18 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
     /// </summary>
     public int BreakerEra { get; set; }
 
-    /// <summary>True once an outcome has been reported, which frees the attempt's slot.</summary>
+    /// <summary>True once an outcome has been reported.</summary>
     public bool HasEnded { get; set; }
+
+    /// <summary>True until an outcome is reported, or until a preempted handler has outlasted the grace period.</summary>
+    public bool HasSlot { get; set; } = true;
+
+    /// <summary>True if the handler has outlasted the grace period in a process that the node therefore kills.</summary>
+    public bool IsHung { get; set; }
+
+    public bool IsPreempted => StopOutcome is (AttemptOutcomeKind.Stopped, { Code: LossPolicy.Preempted });
+
+    public bool IsDecision { get; init; }
 
     /// <summary>True if the reported outcome isn't the handler's own, because the handler is still running or succeeded too late.</summary>
     public bool ExpectsLateResult { get; set; }
@@ -87,11 +97,8 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
     /// </summary>
     public bool MayBeRetried { get; set; } = true;
 
-    /// <summary>
-    /// True if the attempt has timed out, and reporting that could start a retry beside its handler. A hung worker isn't waited for,
-    /// because the node kills it once it has no attempts.
-    /// </summary>
-    public bool DelaysRetry => MayBeRetried && !Worker.IsHung && StopOutcome is (AttemptOutcomeKind.Failed, { Retryable: true });
+    /// <summary>True if the attempt was preempted or has timed out, and reporting that could start a retry beside its handler.</summary>
+    public bool DelaysRetry => IsPreempted || (MayBeRetried && StopOutcome is (AttemptOutcomeKind.Failed, { Retryable: true }));
 
     /// <summary>Returns true while the worker must keep the attempt, because its compensation depends on what the handler does.</summary>
     public bool WaitsForHandler(Now now) => IsLateResultWanted && ExpectsLateResult && !IsGivenUp(now);

@@ -12,8 +12,8 @@ namespace Swim.Core.Scheduling;
 /// <remarks>
 /// If a handler doesn't stop in time, an outcome is reported without it. Its eventual result is then a "late result", which an owner
 /// requests if a compensation depends on it. A timeout that would be retried waits for the handler instead, and becomes final if the
-/// handler doesn't return. A worker keeps each attempt until it is released, so that it can report the result to another node if this node
-/// crashes.
+/// handler doesn't return. A preempted handler that doesn't stop loses only its slot. A worker keeps each attempt until it is released, so
+/// that it can report the result to another node if this node crashes.
 /// </remarks>
 internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTable notes)
 {
@@ -39,12 +39,12 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
         var timeout = dispatch.Timeout > TimeSpan.Zero ? dispatch.Timeout : slots.Handlers[dispatch.Tool].Timeout;
         if (timeout == TimeSpan.Zero)
             timeout = dispatch.ForWorker!.HasJobDefaults ? JobConventions.DefaultTimeout : WorkflowDefaults.Timeout;
-        var attempt =
-            new WorkerAttempt(new AttemptToken(dispatch.Attempt, dispatch.Tool, context.Now.WallMs, timeout), slots, planner, context.Now);
+        var token = new AttemptToken(dispatch.Attempt, dispatch.Tool, context.Now.WallMs, timeout);
+        var attempt = new WorkerAttempt(token, slots, planner, context.Now) { IsDecision = dispatch.ForWorker!.Decide is not null };
         attempt.Extend(context.Now, timeout);
         attempt.LeaseUntilUnixMs = dispatch.LeaseUntilUnixMs;
-        var isLastAttempt = dispatch.ForWorker!.IsLastAttempt(attempt.Handler.Attempts);
-        attempt.MayBeRetried = isLastAttempt != true && dispatch.ForWorker.Decide is null;
+        var isLastAttempt = dispatch.ForWorker.IsLastAttempt(attempt.Handler.Attempts);
+        attempt.MayBeRetried = isLastAttempt != true && !attempt.IsDecision;
         Attach(attempt, slots);
         slots.Group.Ledger.Preemptibles.Add(dispatch);
         context.Outbox.Add(new AssignToWorker(slots.Worker.Connection, attempt.Token, dispatch, timeout)
@@ -70,6 +70,7 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
     public void OnInput(ExecutorContext context, Worker worker, AttemptInput input)
     {
         var attempt = worker.Attempts.GetValueOrDefault(input.Token);
+        if (input is ResultInput && worker.Abandoned.Count > 0) AbandonedHandlerReporter.OnReturned(context, worker, input.Token);
         if (attempt is null && input is ResultInput) context.Outbox.Add(new ReleaseWorker(worker.Connection, input.Token));
         if (attempt is { ExpectsLateResult: true } && input is ResultInput late)
         {
@@ -160,7 +161,8 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
 
     private static void Stop(ExecutorContext context, WorkerAttempt attempt, AttemptOutcomeKind kind, TaskFailure failure)
     {
-        if (attempt.StopOutcome is not null) return;
+        // A preempted attempt continues until its handler returns, so it can still time out or be cancelled.
+        if (attempt.StopOutcome is not null && (!attempt.IsPreempted || failure == LossPolicy.Stop)) return;
         attempt.Stop(context.Now, kind, failure);
         context.Outbox.Add(new CancelAtWorker(attempt.Worker.Connection, attempt.Token, failure.Code));
     }
@@ -185,6 +187,15 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
         return (kind, new TaskFailure(failure.Code, message, false));
     }
 
+    private static void FreeSlot(ExecutorContext context, WorkerAttempt attempt)
+    {
+        if (!attempt.HasSlot) return;
+        attempt.HasSlot = false;
+        attempt.Slots.Group.Ledger.Preemptibles.Remove(attempt.Id);
+        attempt.Slots.Group.Update(attempt.Slots, -1);
+        attempt.Slots.Group.Grant(context);
+    }
+
     private WorkerAttempt? FindRunning(AttemptId id) => _attempts.GetValueOrDefault(id) is { HasEnded: false } attempt ? attempt : null;
 
     private bool CanRelease(ExecutorContext context, WorkerAttempt attempt) =>
@@ -193,7 +204,8 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
     private void Release(ExecutorContext context, WorkerAttempt attempt)
     {
         Detach(attempt);
-        context.Outbox.Add(new ReleaseWorker(attempt.Worker.Connection, attempt.Token));
+        if (!attempt.Worker.Abandoned.ContainsKey(attempt.Token))
+            context.Outbox.Add(new ReleaseWorker(attempt.Worker.Connection, attempt.Token));
     }
 
     // A late outcome names no planner, so it is dropped eventually if no owner accepts it, as after a downgrade.
@@ -207,14 +219,21 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
 
     private void EnforceLimits(ExecutorContext context, WorkerAttempt attempt)
     {
-        attempt.Worker.IsHung |= attempt.Worker.IsSupervised && attempt.IsOverdue(context.Now);
-
-        // Reporting an outcome would release the attempt's concurrency key or start a retry, so the handler gets more time to stop.
-        if (attempt.IsOverdue(context.Now) && attempt.KeepsKey(context.Now)) return;
-        if (attempt.DelaysRetry && !attempt.IsGivenUp(context.Now)) return;
-        if (attempt.IsOverdue(context.Now)) Finish(context, attempt, EndingOfOverdue(attempt), null);
+        var isOverdue = attempt.IsOverdue(context.Now);
+        if (isOverdue && attempt.Worker.IsSupervised) attempt.IsHung = attempt.Worker.IsHung = true;
+        if (isOverdue && attempt.IsPreempted) FreeSlot(context, attempt);
+        if (isOverdue && !attempt.IsPreempted) AbandonUnlessAwaited(context, attempt);
         else if (attempt.TimeoutAt(context.Now) is { } timeout) Stop(context, attempt, AttemptOutcomeKind.Failed, timeout);
-        else if (attempt.LeaseUntilUnixMs > 0 && context.Now.WallMs >= attempt.LeaseUntilUnixMs) TryStop(context, attempt.Id);
+        else if (attempt is { LeaseUntilUnixMs: > 0, DelaysRetry: false } && context.Now.WallMs >= attempt.LeaseUntilUnixMs)
+            TryStop(context, attempt.Id);
+    }
+
+    // Reporting an outcome may release the attempt's concurrency key or start a retry. The handler then gets more time to stop.
+    private void AbandonUnlessAwaited(ExecutorContext context, WorkerAttempt attempt)
+    {
+        if (attempt.KeepsKey(context.Now) || (attempt.DelaysRetry && !attempt.IsGivenUp(context.Now))) return;
+        AbandonedHandlerReporter.OnAbandoned(context, attempt);
+        Finish(context, attempt, EndingOfOverdue(attempt), null);
     }
 
     private bool TryAdopt(ExecutorContext context, Worker worker, string text)
@@ -266,11 +285,10 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
     private void Finish(
         ExecutorContext context, WorkerAttempt attempt, (AttemptOutcomeKind Kind, TaskFailure Failure) ending, ResultInput? result)
     {
-        if (Assertions.Enabled) Assertions.Check(!attempt.HasEnded, "an attempt finishes and frees its slot only once");
+        if (Assertions.Enabled) Assertions.Check(!attempt.HasEnded, "an attempt finishes only once");
         attempt.HasEnded = true;
         attempt.LateResult = result?.Kind == AttemptOutcomeKind.Succeeded && ending.Kind != AttemptOutcomeKind.Succeeded ? result : null;
         attempt.ExpectsLateResult = result is null || attempt.LateResult is not null;
-        attempt.Slots.Group.Ledger.Preemptibles.Remove(attempt.Id);
 
         // An unfinished result accompanies the failure or stop, so that a rollback knows of it before it compensates earlier tasks.
         var output = ending.Kind == AttemptOutcomeKind.Succeeded || attempt.LateResult is { IsUnfinished: true } ? result!.Output : default;
@@ -286,15 +304,14 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
         outcomes.AddFromWorker(context, end, attempt.Planner, notice);
         attempt.Slots.Breaker?.OnEnded(context.Now, attempt.BreakerEra, AttemptHealths.Of(outcome));
         attempt.Slots.Group.ApplyBreakerState(context, attempt.Slots);
-        attempt.Slots.Group.Update(attempt.Slots, -1);
-        attempt.Slots.Group.Grant(context);
+        FreeSlot(context, attempt);
     }
 
     private void Attach(WorkerAttempt attempt, WorkerSlots slots)
     {
         (attempt.Slots, attempt.BreakerEra) = (slots, slots.Breaker?.Era ?? 0);
         _attempts[attempt.Id] = slots.Worker.Attempts[attempt.Token] = attempt;
-        if (!attempt.HasEnded) slots.Group.Update(slots, 1);
+        if (attempt.HasSlot) slots.Group.Update(slots, 1);
     }
 
     private void Detach(WorkerAttempt attempt)
@@ -302,6 +319,6 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
         _attempts.Remove(attempt.Id);
         attempt.Worker.Attempts.Remove(attempt.Token);
         attempt.Slots.Group.Ledger.Preemptibles.Remove(attempt.Id);
-        if (!attempt.HasEnded) attempt.Slots.Group.Update(attempt.Slots, -1);
+        if (attempt.HasSlot) attempt.Slots.Group.Update(attempt.Slots, -1);
     }
 }

@@ -120,6 +120,7 @@ internal sealed class WorkerTable
         // Handlers in this process are alive as long as the process is, however busy they are.
         if (!worker.IsInProcess || !worker.IsConnected) worker.SilentFor += tickLength;
         Groups.Refresh(context, worker);
+        if (isPingDue && worker.Abandoned.Count > 0) AbandonedHandlerReporter.Repeat(context, worker, IsDraining);
         if (worker.SilentFor >= WorkerTiming.Lease) Dismiss(context, worker, NoHeartbeat);
         else if (IsDraining && !worker.IsInProcess && worker.Attempts.Count == 0) Dismiss(context, worker, Draining);
         else if (isPingDue && worker.IsConnected) context.Outbox.Add(new PingWorker(worker.Connection, worker.IsDraining));

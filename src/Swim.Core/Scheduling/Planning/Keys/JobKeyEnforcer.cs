@@ -13,6 +13,11 @@ namespace Swim.Core.Scheduling;
 internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQueue replans)
 {
     /// <summary>
+    /// Keeps a renewed key taken after its job has finished. If that needs a read from the archive, it calls the second argument afterward.
+    /// </summary>
+    public Action<WorkflowCells, Action>? RetainRenewedKey { get; set; }
+
+    /// <summary>
     /// Applies the key rules after a cell with this ID has changed. The ID can belong to a workflow or to a key's cancellation record
     /// (<c>CancellationRecord</c>).
     /// </summary>
@@ -42,6 +47,7 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
     public void OnFinished(WorkflowCells cells)
     {
         if (cells.OwningBucket!.ReusableKeys is null) return;
+        if (cells is { HasReusableKey: true, Submission.Options.Policy: KeyPolicy.Renewed }) OnRenewedJobFinished(cells);
         foreach (var other in cells.OthersWithKey().Where(IsActive))
         {
             other.Run!.TouchAll();
@@ -104,14 +110,16 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
         // A minority has stored `later`, and the majority may have started `job`. Under the other rules, `later` is the one that yields.
         if (later.IsKeyGuarded && (!replaces || (later.AwaitsKey && !job.AwaitsKey))) return false;
 
-        // A workflow method may sleep for months, so it is stopped instead of awaited. A run that enqueues its own replacement finishes.
-        if (replaces && job is { Method: not null, HasStarted: true } && later.Submission.Options!.ChainStart == default
+        // Such a workflow may wait for months, so it is stopped instead of awaited. One that enqueues its own replacement finishes.
+        if (replaces && job is { HasStarted: true, HasFurtherSteps: true } && later.Submission.Options!.ChainStart == default
             && store.System.Level.IsActive(ClusterVersion.V7))
             return true;
 
         // A workflow method with a committed journal entry may have acknowledged signals, so a mere duplicate doesn't replace it.
         return job.HasStarted ? job.AwaitsRetry && replaces : !later.HasStarted && (replaces || !job.HasCommittedEntry);
     }
+
+    private void OnRenewedJobFinished(WorkflowCells job) => RetainRenewedKey!(job, () => replans.AddNow(job.Id));
 
     private void Enforce(Bucket bucket, string @namespace, ulong keyPlace, WorkflowCells? newcomer)
     {

@@ -34,25 +34,12 @@ internal sealed class KeyArbiter(
     /// <summary>How often to try again while a decision depends on repairs, on time or on a majority, which wake no workflow.</summary>
     public const long PollMs = 2_000;
 
-    /// <summary>Begins the key of a workflow that is the lease of a lock on a Hangfire recurring job.</summary>
-    public const string LockPrefix = GeneratedKeyPrefixes.HangfireLock;
-
-    /// <summary>Begins the key of a Hangfire job, which continues with the job's ID.</summary>
-    public const string HangfireJobPrefix = GeneratedKeyPrefixes.HangfireJob;
-
     private long _nextSweepTicks = long.MinValue;
 
     public AbsenceTracker Absences { get; } = new(turn, store);
 
     /// <summary>Applies the rule of a reusable key to a held job that is about to get that key. Returns false if it can't yet.</summary>
     public Predicate<WorkflowCells>? TryResolveHeldCall { get; set; }
-
-    /// <summary>Returns true if the key is one that Swim generates for Hangfire or for a schedule.</summary>
-    public static bool HasGeneratedPrefix(string key) => GeneratedKeyPrefixes.Matches(key);
-
-    /// <summary>Returns true if a user has chosen the submission's plain key.</summary>
-    public static bool HasUserKey(SubmitCommand submit) =>
-        submit.Options?.IsKeyGuarded == true || !(GeneratedKeyFormat.Matches(submit.Key) || HasGeneratedPrefix(submit.Key));
 
     /// <summary>Returns true if a call with a reusable key is only stored, and its rule is applied when a majority returns.</summary>
     /// <remarks>Below level 7, a planner might let the held job supersede another.</remarks>
@@ -134,10 +121,10 @@ internal sealed class KeyArbiter(
         || (holds.Find(loser.Id, HeldDecisions.WholeWorkflow, DecisionKind.Key) is { HasPassed: true } decision
             && !PossibleChoosers(decision, loser).Any());
 
-    private bool NeedsMajority(SubmitCommand submit) => turn.IsInMinorityOrDemoted && !HasGeneratedPrefix(submit.Key);
+    private bool NeedsMajority(SubmitCommand submit) => turn.IsInMinorityOrDemoted && !GeneratedKeyPrefixes.Matches(submit.Key);
 
     private bool MustConfirm(SubmitCommand submit) =>
-        (holds.NeedsCheck(submit.Bucket, DecisionKind.Key) || turn.IsInMinorityOrDemoted) && HasUserKey(submit);
+        (holds.NeedsCheck(submit.Bucket, DecisionKind.Key) || turn.IsInMinorityOrDemoted) && submit.HasUserKey;
 
     private bool LossNeedsCheck(WorkflowCells loser, WorkflowId holder) =>
         loser.IsKeyGuarded && store.Find(holder) is not ({ IsKeyConfirmed: true } or { HasCommittedEntry: true })

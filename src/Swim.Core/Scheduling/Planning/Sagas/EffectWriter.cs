@@ -141,7 +141,8 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
     /// <summary>Permanently stops the tasks of a top-level workflow or a loop element, by moving it to the rollback phase.</summary>
     public void WritePhase(WorkflowCells cells, StopCause cause)
     {
-        var entry = new PhaseEntry(cells.Generation, WorkflowPhase.RollingBack, cause);
+        var replacement = cause == StopCause.Superseded ? cells.SupersededBy : null;
+        var entry = new PhaseEntry(cells.Generation, WorkflowPhase.RollingBack, cause, replacement ?? default);
         writes.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
     }
 
@@ -228,7 +229,9 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
     {
         if (undo.Effects!.RollbackCauseOf(undo.SagaId) != StopCause.None) return;
         var saga = undo.SagaId == Saga.Whole ? undo.Root : undo.FindRelative(undo.SagaChild);
-        var cause = saga is { Run.IsCutShort: true, Cause: StopCause.Cancelled or StopCause.Timeout } ? saga.Cause : StopCause.Failed;
+        var cause = saga is { Run.IsCutShort: true } and ({ Cause: StopCause.Cancelled or StopCause.Timeout } or { IsReplaced: true })
+            ? saga.Cause
+            : StopCause.Failed;
         BeginRollback(undo.Root!, undo.SagaId, cause);
         turn.Outbox.Notify(new RollbackBegun(undo.RootId, saga?.Parent?.PathOf(saga.Lineage!.Task) ?? ""));
     }

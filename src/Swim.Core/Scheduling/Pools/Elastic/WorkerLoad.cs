@@ -15,7 +15,7 @@ internal readonly record struct WorkerLoad
     /// <summary>True once the worker has failed to stop an attempt in time.</summary>
     public bool Hangs { get; init; }
 
-    /// <summary>The number of the worker's attempts whose outcome isn't stored yet.</summary>
+    /// <summary>The number of the worker's attempts whose outcome isn't stored yet, except those that wait for it to be killed.</summary>
     public int Attempts { get; init; }
 
     /// <summary>The fraction of the worker's slots that are busy, from 0 to 1, in the busiest pool that it serves.</summary>

@@ -105,6 +105,13 @@ internal static class KeyedJobs
             && run.CountOf(TaskState.Claimed) + run.CountOf(TaskState.Running) == 0
             && cells.OfKind(CellKind.Status).Any(static cell => cell.Status is { State: TaskState.RetryWait, Attempt: > 0 });
 
+        /// <summary>
+        /// True if more remains than the call of one handler: the workflow is a method, a document with several tasks, or a job whose
+        /// handler has returned a workflow. It is false once only compensations and cleanup tasks remain.
+        /// </summary>
+        public bool HasFurtherSteps => cells.Run is { Rules.HasMainEnded: false, Definition: var definition }
+            && (definition.Kind != WorkflowKind.Job || cells.ChildIdOf(definition.Tasks.Count - 1) is not null);
+
         /// <summary>The workflow with the same key that must finish before this one starts, or null.</summary>
         public WorkflowCells? Predecessor =>
             cells.HasReusableKey && cells.OwningBucket?.ReusableKeys?.HasOnly(cells) != true && !cells.HasStarted

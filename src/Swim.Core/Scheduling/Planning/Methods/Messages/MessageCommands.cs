@@ -46,7 +46,7 @@ internal static class MessageCommands
         var failureHandler = root.Submission!.Options?.FailureHandler ?? "";
 
         // With a call ID, a job can have the key of one that was cancelled earlier. A signal must not restart its recipient in this way.
-        var hasCall = message is { Options.IsReusable: true } or { HasSignal: false, Key.Length: > 0, Options: null or { After: null } };
+        var hasCall = message is { Options.IsReusable: true } or { HasSignal: false, Key.Length: > 0 };
         var options = (message.Options ?? new SubmissionOptions()) with
         {
             Call = hasCall ? CallIdOf(run, step, stored.Decision.TimeMs) : default,

@@ -1,0 +1,77 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.State;
+using Swim.Simulation.Checkers;
+using Swim.Simulation.Evidence;
+
+namespace Swim.Simulation.Outside;
+
+/// <summary>A call with a plain key, made after the cancellation of the <paramref name="Previous"/> call's job was acknowledged.</summary>
+internal sealed record Booking(SubmitCommand Submit, Booking? Previous)
+{
+    /// <summary>The workflow that the answer has named, or null.</summary>
+    public WorkflowId? Answer { get; set; }
+
+    public TimeSpan AnsweredAt { get; set; }
+
+    public bool IsCancelSent { get; set; }
+
+    /// <summary>True if the answer has named a job with this call's document.</summary>
+    public bool IsStored => Answer?.Content == Submit.Id.Content;
+}
+
+/// <summary>After a cancellation, a later call with the key runs, and a repeated earlier call stores no second job.</summary>
+internal sealed class FreedKeysChecker(Transcript transcript, FaultEvidence evidence) : IChecker
+{
+    public string Name => "CancellationFreesKey";
+
+    public bool IsEventual => true;
+
+    public List<Booking> Bookings { get; } = [];
+
+    public string? FindViolation(Simulator cluster) => Bookings
+        .Select(booking => (CheckRepetition(cluster, booking) ?? CheckEffect(cluster, booking)) is { } wrong
+            ? $"call {booking.Submit.Options!.Call} of {booking.Submit.Key} {wrong}"
+            : null)
+        .FirstOrDefault(static wrong => wrong is not null);
+
+    private string? CheckRepetition(Simulator cluster, Booking booking)
+    {
+        var jobs = SubmissionsOf(booking).Where(write => write.Workflow.Content == booking.Submit.Id.Content && write.WasDurable)
+            .DistinctBy(static write => write.Workflow).ToList();
+        if (jobs is not [var first, var second, ..]) return null;
+        return HadTwoCoordinators(booking) && cluster.Excuses.Use(Excuse.EachSideRunsKey, second.Workflow)
+            ? null
+            : $"has stored {first.Workflow} at {first.At}, and {second.Workflow} at {second.At}";
+    }
+
+    private string? CheckEffect(Simulator cluster, Booking booking)
+    {
+        if (booking.Answer is not { } job) return null;
+        if (!booking.IsStored)
+        {
+            return MayHaveMissedCancellation(booking) && cluster.Excuses.Use(Excuse.SkippedForCancelledJob, job)
+                ? null
+                : $"was skipped at {booking.AnsweredAt} for {job}, after the key was cancelled";
+        }
+
+        if (booking.IsCancelSent || transcript.Calls.Exists(call => call.Run == $"{job}")) return null;
+        if (evidence.LostAllCopies(job) && cluster.Excuses.Use(Excuse.AllCopiesLost, job)) return null;
+        if (evidence.LackedMemory(job) && cluster.Excuses.Use(Excuse.TaskLackedMemory, job)) return null;
+        return $"was answered with {job} at {booking.AnsweredAt}, which hasn't run";
+    }
+
+    // An owner skips a call without writing anything, so only the cancellation's write shows that it may have been missed.
+    private bool MayHaveMissedCancellation(Booking booking) => HadTwoCoordinators(booking)
+        || (booking.Previous?.Answer is { } previous && evidence.Writes.Of(previous).Any(
+            write => write.Kind == CellKind.Phase && (write.IsLost || evidence.WasDisrupted(write, booking.AnsweredAt))));
+
+    private bool HadTwoCoordinators(Booking booking)
+    {
+        var jobs = SubmissionsOf(booking).Select(static write => write.Workflow).ToHashSet();
+        return SubmissionsOf(booking).Any(write => write.IsLost || evidence.WasUninformed(write, missed => jobs.Contains(missed.Workflow)));
+    }
+
+    private IEnumerable<TrackedWrite> SubmissionsOf(Booking booking) => evidence.Writes.InBucket(booking.Submit.Bucket)
+        .Where(write => write.Kind == CellKind.Definition && CellPayloads.Definition(write.Cell).Key == booking.Submit.Key);
+}
