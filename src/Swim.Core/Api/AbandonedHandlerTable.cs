@@ -1,5 +1,4 @@
 using Swim.Core.Contract;
-using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Scheduling;
 using Swim.Core.State;

@@ -206,8 +206,9 @@ public sealed class KeyRuleTests
             {"name":"job","tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":60000},"timeout_ms":90000}],
              "finally":[{"id":"f","tool":"builtin:echo","arguments":{"value":1}}]}
             """;
+        const string Job = """{"name":"job","tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":60000},"timeout_ms":90000}]}""";
         var cluster = new JobCluster();
-        cluster.Enqueue(KeyPolicy.Replace, CleansUp);
+        cluster.Enqueue(KeyPolicy.Replace, Job);
         cluster.Run(1);
 
         var waiting = Enumerable.Range(0, 5).Select(_ => cluster.Enqueue(KeyPolicy.Replace, CleansUp).Id).ToList();

@@ -1,5 +1,4 @@
 using Swim.Core.Contract;
-using Swim.Core.Primitives;
 
 namespace Swim.Core.Scheduling;
 

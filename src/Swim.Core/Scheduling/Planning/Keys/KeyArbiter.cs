@@ -2,7 +2,6 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.State;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Scheduling;
 
