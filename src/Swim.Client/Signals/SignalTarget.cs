@@ -77,6 +77,11 @@ internal sealed class SignalTarget(SwimClient client, string @namespace, Func<Ca
                 _lastRun = null;
                 if (deleted.MayHaveArrived) throw;
             }
+            catch (SwimException ended) when (FollowsKey && ended.Code == SwimErrorCodes.WorkflowEnded)
+            {
+                // The remembered run may have been cancelled or replaced, and another run may have the key now.
+                _lastRun = null;
+            }
         }
 
         try

@@ -54,6 +54,8 @@ internal static class KeptFailures
     private static bool IsEntity(WorkflowCells cells) =>
         cells.IsSuccessor || (HasUserKey(cells) && cells.Method is not null && cells.OfKind(CellKind.Event).Any());
 
-    private static bool HasUserKey(WorkflowCells cells) => cells is { HasReusableKey: false, Submission.Key: { Length: > 0 } key }
-        && (cells.IsKeyGuarded || !(GeneratedKeyFormat.Matches(key) || GeneratedKeyPrefixes.Matches(key)));
+    // A job that has taken a plain key after a cancellation is stored with a reusable rule.
+    private static bool HasUserKey(WorkflowCells cells) => cells.HasReusableKey
+        ? cells is { IsSuccessor: false, Submission.Options.Policy: KeyPolicy.Renewed }
+        : GeneratedKeyPrefixes.IsUserKey(cells.Submission?.Key ?? "", cells.IsKeyGuarded);
 }
