@@ -44,8 +44,9 @@ internal sealed class WorkerService(
         if (handlers.Count == 0 && link.IsRemote && PoolVariables.Read(PoolVariables.Node) is not null)
             throw new InvalidOperationException("The worker has no handlers. Call AddTasks or AddTask.");
         if (handlers.Count == 0 && link.IsRemote) WorkerLog.NoHandlers(state.Log);
-        if (handlers.Count == 0) return;
-        WorkerLog.Serving(state.Log, state.Id, handlers.Names);
+        // Declared schedules count only while the worker is connected. An embedded node registers them itself.
+        if (handlers.Count == 0 && !(link.IsRemote && schedules.All.Count > 0)) return;
+        if (handlers.Count > 0) WorkerLog.Serving(state.Log, state.Id, handlers.Names);
         logs.HintIfBypassed(state.Log, LogLevel.Information);
         await base.StartAsync(CancellationToken.None).ConfigureAwait(false);
     }

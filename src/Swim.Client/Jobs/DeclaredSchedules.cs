@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using System.Reflection;
 using System.Security.Cryptography;
 using Google.Protobuf;
 using Microsoft.Extensions.DependencyInjection;
@@ -66,6 +67,9 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
 
     private readonly List<string> _errors = [];
 
+    /// <summary>Gets an ID that changes whenever the application is built from other sources.</summary>
+    public static string Build { get; } = Assembly.GetEntryAssembly()?.ManifestModule.ModuleVersionId.ToString("N") ?? "";
+
     public string Application { get; } = services.GetRequiredService<IOptions<SwimWorkerOptions>>().Value.Application
         ?? services.GetService<IHostEnvironment>()?.ApplicationName ?? AppDomain.CurrentDomain.FriendlyName;
 
@@ -126,7 +130,8 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
     private DeclaredSchedule? Read(ScheduleInCode schedule, ValueJson json)
     {
         var namespaceName = string.IsNullOrEmpty(schedule.Namespace) ? DefaultNamespace : schedule.Namespace;
-        var declaration = new ScheduleDeclaration { Application = Application, Namespace = namespaceName, Name = schedule.Name };
+        var declaration =
+            new ScheduleDeclaration { Application = Application, Namespace = namespaceName, Name = schedule.Name, Build = Build };
         if (!ScheduleSyntax.IsName(schedule.Name))
             _errors.Add($"'{schedule.Name}' cannot be the name of a schedule: use {ScheduleSyntax.NameRule}.");
         try

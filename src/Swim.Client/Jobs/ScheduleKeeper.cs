@@ -19,7 +19,7 @@ internal sealed class ScheduleKeeper : PeriodicService
     private static readonly TimeSpan PendingPausePeriod = TimeSpan.FromSeconds(10);
 
     private readonly List<ScheduleReconciler> _reconcilers;
-    private readonly SortedDictionary<string, UndeclaredSchedulePauser> _pausersByNamespace = new(StringComparer.Ordinal);
+    private readonly UndeclaredSchedulePauser _pauser;
     // The schedule changes that the application made before a node was available.
     private readonly EarlySchedules? _early;
     private volatile string? _problem;
@@ -29,12 +29,10 @@ internal sealed class ScheduleKeeper : PeriodicService
     {
         var log = loggers.CreateLogger(ScheduleLog.Category);
         var direct = client.IgnoringTransactions;
-        var namespaces = declared.All.Select(static schedule => schedule.Declaration.Namespace);
-        foreach (var name in namespaces.Union([DeclaredSchedules.DefaultNamespace]))
-            _pausersByNamespace[name] = new UndeclaredSchedulePauser(declared, name, direct, log);
+        _pauser = new UndeclaredSchedulePauser(declared, direct, log);
         // Removals come first, so that a renamed schedule's old name is gone before the new one starts.
         _reconcilers = [.. declared.All.OrderByDescending(static schedule => schedule.Declaration.Removes)
-            .Select(schedule => new ScheduleReconciler(schedule, _pausersByNamespace[schedule.Declaration.Namespace], direct, log))];
+            .Select(schedule => new ScheduleReconciler(schedule, _pauser, direct, log))];
         _early = client.Environment.EarlySchedules;
         _early?.Held += Wake;
         // After an outage, a separate worker doesn't wait for the rest of its retry delay.
@@ -53,7 +51,7 @@ internal sealed class ScheduleKeeper : PeriodicService
     public override async Task<TimeSpan?> RunAsync(CancellationToken cancel)
     {
         var shouldRetry = _early is not null && !await _early.TrySaveAsync(cancel).ConfigureAwait(false);
-        foreach (var pauser in _pausersByNamespace.Values) await pauser.RunAsync(cancel).ConfigureAwait(false);
+        await _pauser.RunAsync(cancel).ConfigureAwait(false);
         foreach (var schedule in _reconcilers)
         {
             shouldRetry |= !await schedule.TryReconcileAsync(cancel).ConfigureAwait(false);
@@ -63,9 +61,9 @@ internal sealed class ScheduleKeeper : PeriodicService
         UpdateProblem();
         _failures = shouldRetry ? _failures + 1 : 0;
         if (shouldRetry) return Backoff.After(_failures, TimeSpan.Zero);
-        return _pausersByNamespace.Values.Any(static pauser => pauser.IsPausePending) ? PendingPausePeriod : null;
+        return _pauser.IsPausePending ? PendingPausePeriod : null;
     }
 
-    private void UpdateProblem() => _problem = _reconcilers.Find(static schedule => schedule.Problem is not null)?.Problem
-        ?? _pausersByNamespace.Values.FirstOrDefault(static pauser => pauser.Problem is not null)?.Problem;
+    private void UpdateProblem() =>
+        _problem = _reconcilers.Find(static schedule => schedule.Problem is not null)?.Problem ?? _pauser.Problem;
 }

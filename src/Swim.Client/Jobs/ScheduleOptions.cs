@@ -43,8 +43,8 @@ public sealed record ScheduleOptions
     public ScheduleCatchUp CatchUp { get; init; }
 
     /// <summary>
-    /// Gets how late an occurrence can be and still run, up to the nodes' grace period, which is normally 24 hours. By default, the most
-    /// recent occurrence runs however late it is, and the grace period applies to the others.
+    /// Gets how late an occurrence can be and still run, up to 90 days. By default, the most recent occurrence runs however late it is,
+    /// and the others run for 90 days.
     /// </summary>
     public TimeSpan? CatchUpWindow { get; init; }
 

@@ -100,8 +100,8 @@ internal sealed class ScheduleReconciler(DeclaredSchedule declared, UndeclaredSc
     private async Task ChangeIfAgreedAsync(Schedule? stored, CancellationToken cancel)
     {
         var declarations = await client.ListDeclarationsAsync(_declaration.Namespace, cancel).ConfigureAwait(false);
-        var differs = declarations.Schedules
-            .Any(other => (other.Application, other.Name) == (_declaration.Application, _declaration.Name) && !other.Equals(_declaration));
+        var differs = declarations.Schedules.Any(other => (other.Application, other.Name) == (_declaration.Application, _declaration.Name)
+            && (other.Hash, other.Removes) != (_declaration.Hash, _declaration.Removes));
         if (differs || declarations.Incomplete.Length > 0)
         {
             ReportWaiting(differs ? Disagreement : $"{declarations.Incomplete} {MembersAdvice}");

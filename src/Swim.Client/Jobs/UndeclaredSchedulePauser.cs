@@ -1,32 +1,33 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Swim.V1;
+using ScheduleKey = (string Namespace, string Name);
 using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Client.Jobs;
 
 /// <summary>
-/// Pauses the schedules in one namespace that this application created from code, but that none of its running instances declares anymore.
+/// Pauses the schedules that this application created from code, in any namespace, but that none of its running instances declares anymore.
 /// It also holds back a new schedule that may be such a schedule under another name. See docs/internals/execution.md.
 /// </summary>
-internal sealed class UndeclaredSchedulePauser(DeclaredSchedules declared, string @namespace, SwimClient client, ILogger log)
+internal sealed class UndeclaredSchedulePauser(DeclaredSchedules declared, SwimClient client, ILogger log)
 {
     private const int PageSize = 1_000;
 
     // An instance that restarts or reconnects declares nothing for a moment, which must not pause its schedules.
     private static readonly TimeSpan PauseDelay = TimeSpan.FromMinutes(1);
 
-    // A namespace can have many schedules, so they are listed rarely.
+    // A search asks every member, so it is rare.
     private static readonly TimeSpan SearchPeriod = TimeSpan.FromMinutes(10);
 
-    private readonly Dictionary<string, ScheduleDeclaration> _local = declared.All.Select(static schedule => schedule.Declaration)
-        .Where(declaration => declaration.Namespace == @namespace).DistinctBy(static declaration => declaration.Name)
-        .ToDictionary(static declaration => declaration.Name);
+    private readonly Dictionary<ScheduleKey, ScheduleDeclaration> _local =
+        declared.All.Select(static schedule => schedule.Declaration).DistinctBy(KeyOf).ToDictionary(KeyOf);
 
     // The application's active schedules that this instance doesn't add, and what the running instances declare about them.
-    private HashSet<string> _omitted = [];
+    private HashSet<ScheduleKey> _omitted = [];
     private List<ScheduleDeclaration> _declaredElsewhere = [];
-    private Dictionary<string, DateTimeOffset> _undeclaredSince = [];
+    private Dictionary<ScheduleKey, DateTimeOffset> _undeclaredSince = [];
+    private DateTimeOffset? _startedAt;
     private DateTimeOffset? _nextSearch;
     private bool _hasSearchedInRound;
 
@@ -42,12 +43,13 @@ internal sealed class UndeclaredSchedulePauser(DeclaredSchedules declared, strin
     public async Task RunAsync(CancellationToken cancel)
     {
         _hasSearchedInRound = false;
+        _startedAt ??= Now;
         try
         {
             if (Now >= (_nextSearch ??= Now + PauseDelay)) await SearchAsync(cancel).ConfigureAwait(false);
             await CompareAsync(cancel).ConfigureAwait(false);
-            foreach (var (name, _) in _undeclaredSince.Where(entry => Now - entry.Value >= PauseDelay).ToList())
-                await PauseAsync(name, cancel).ConfigureAwait(false);
+            foreach (var (key, _) in _undeclaredSince.Where(entry => Now - entry.Value >= PauseDelay).ToList())
+                await PauseAsync(key, cancel).ConfigureAwait(false);
             if (_undeclaredSince.Count == 0) Problem = null;
         }
         catch (SwimException failure)
@@ -68,44 +70,72 @@ internal sealed class UndeclaredSchedulePauser(DeclaredSchedules declared, strin
             await CompareAsync(cancel).ConfigureAwait(false);
         }
 
-        if (_declaredElsewhere.Find(schedule.IsRenameOf) is { } old)
-            return $"Another instance of this application runs it under the name '{old.Name}'. Finish the rollout.";
-        return IsPausePending ? $"It may replace '{_undeclaredSince.Keys.First()}', which no instance declares and is paused first." : null;
+        if (_declaredElsewhere.Find(other => MayReplace(schedule, other)) is { } old)
+            return $"It may replace '{old.Name}', which another instance of this application still declares. Finish the rollout.";
+        return IsPausePending
+            ? $"It may replace '{_undeclaredSince.Keys.First().Name}', which no instance declares and is paused first."
+            : null;
     }
+
+    private static ScheduleKey KeyOf(ScheduleDeclaration declaration) => (declaration.Namespace, declaration.Name);
+
+    // A schedule that was renamed and changed looks like a new one, so it waits for any schedule that this build has dropped. Instances
+    // can also differ permanently, because they have different roles. So unless the old schedule is removed explicitly, the wait is
+    // limited to instances of another build, and to the time that a rollout can take.
+    private bool MayReplace(DeclaredSchedule schedule, ScheduleDeclaration other) => !other.Removes
+        && (schedule.IsRenameOf(other) || _local.ContainsKey(KeyOf(other))
+            || (other.Build != DeclaredSchedules.Build && Now - _startedAt < ScheduleKeeper.WarningDelay));
 
     private async Task SearchAsync(CancellationToken cancel)
     {
         _nextSearch = Now + SearchPeriod;
-        var (names, request) = (new HashSet<string>(), new ListSchedulesRequest { Namespace = @namespace, PageSize = PageSize });
+        // Below level 7, a node lists only the request's namespace, so that must be one that the token covers.
+        var request = new ListSchedulesRequest
+        {
+            Namespace = _local.Keys.Select(static key => key.Namespace).FirstOrDefault(""),
+            DeclaredBy = declared.Application,
+            PageSize = PageSize,
+        };
+        var omitted = new HashSet<ScheduleKey>();
         do
         {
             var page = await client.ListSchedulesAsync(request, cancel).ConfigureAwait(false);
-            names.UnionWith(page.Schedules.Where(IsActiveAndOmitted).Select(static schedule => schedule.Name));
+            omitted.UnionWith(
+                from schedule in page.Schedules
+                where schedule.Namespace.Length > 0 && IsActiveAndOmitted(schedule.Namespace, schedule)
+                select (schedule.Namespace, schedule.Name));
             request.PageToken = page.NextPageToken;
         }
         while (request.PageToken.Length > 0);
-        (_omitted, _hasSearchedInRound) = (names, true);
+        (_omitted, _hasSearchedInRound) = (omitted, true);
     }
 
     // A schedule that an instance removes isn't undeclared, because that instance deletes it.
     private async Task CompareAsync(CancellationToken cancel)
     {
-        var all = _omitted.Count > 0 ? await client.ListDeclarationsAsync(@namespace, cancel).ConfigureAwait(false) : new();
-        _declaredElsewhere = [.. all.Schedules.Where(
-            other => all.CanPauseUndeclared && other.Application == declared.Application && _omitted.Contains(other.Name))];
-        _undeclaredSince = all is { CanPauseUndeclared: true, Incomplete: "" }
-            ? _omitted.Except(_local.Keys).Except(_declaredElsewhere.Select(static other => other.Name))
-                .ToDictionary(static name => name, name => _undeclaredSince.GetValueOrDefault(name, Now))
+        var (elsewhere, isComplete) = (new List<ScheduleDeclaration>(), true);
+        foreach (var @namespace in _omitted.Select(static key => key.Namespace).Distinct())
+        {
+            var all = await client.ListDeclarationsAsync(@namespace, cancel).ConfigureAwait(false);
+            elsewhere.AddRange(all.Schedules.Where(other => other.Application == declared.Application && _omitted.Contains(KeyOf(other))));
+            isComplete &= all is { CanPauseUndeclared: true, Incomplete: "" };
+        }
+
+        _declaredElsewhere = elsewhere;
+        _undeclaredSince = isComplete
+            ? _omitted.Except(_local.Keys).Except(elsewhere.Select(KeyOf))
+                .ToDictionary(static key => key, key => _undeclaredSince.GetValueOrDefault(key, Now))
             : [];
     }
 
-    private async Task PauseAsync(string name, CancellationToken cancel)
+    private async Task PauseAsync(ScheduleKey key, CancellationToken cancel)
     {
+        var (@namespace, name) = key;
         var request = new ScheduleRequest { Namespace = @namespace, Name = name, Undeclared = true };
         try
         {
             // Since the search, another instance may have paused the schedule, or someone else may have taken its name.
-            if (IsActiveAndOmitted(await client.GetScheduleAsync(request, cancel).ConfigureAwait(false)))
+            if (IsActiveAndOmitted(@namespace, await client.GetScheduleAsync(request, cancel).ConfigureAwait(false)))
             {
                 await client.PauseScheduleAsync(request, cancel).ConfigureAwait(false);
                 ScheduleLog.PausedAsUndeclared(log, name);
@@ -122,11 +152,11 @@ internal sealed class UndeclaredSchedulePauser(DeclaredSchedules declared, strin
             }
         }
 
-        _omitted.Remove(name);
-        _undeclaredSince.Remove(name);
+        _omitted.Remove(key);
+        _undeclaredSince.Remove(key);
     }
 
-    private bool IsActiveAndOmitted(Schedule schedule) =>
+    private bool IsActiveAndOmitted(string @namespace, Schedule schedule) =>
         !schedule.Paused && schedule.Labels.GetValueOrDefault(DeclaredSchedules.Label) == declared.Application
-        && _local.GetValueOrDefault(schedule.Name) is null or { Removes: true };
+        && _local.GetValueOrDefault((@namespace, schedule.Name)) is null or { Removes: true };
 }

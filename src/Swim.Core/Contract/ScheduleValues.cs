@@ -127,6 +127,9 @@ internal sealed record ScheduleView(
     /// <summary>True if the schedule is paused only because its application no longer declares it.</summary>
     internal bool IsUndeclared { get; init; }
 
+    /// <summary>The schedule's namespace. It is set only in a list that covers all namespaces.</summary>
+    internal string Namespace { get; init; } = "";
+
     internal static WireForm<ScheduleView> Form { get; } = new WireForm<ScheduleView>(
         8,
         static (ref to, view) =>
@@ -154,5 +157,9 @@ internal sealed record ScheduleView(
         .Then(
             static view => view.IsUndeclared,
             static (ref to, view) => to.Write(view.IsUndeclared),
-            static (ref from, view) => view with { IsUndeclared = from.ReadBoolean() });
+            static (ref from, view) => view with { IsUndeclared = from.ReadBoolean() })
+        .Then(
+            static view => view.Namespace.Length > 0,
+            static (ref to, view) => to.Write(view.Namespace),
+            static (ref from, view) => view with { Namespace = from.ReadText() });
 }

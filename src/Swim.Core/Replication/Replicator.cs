@@ -72,8 +72,8 @@ internal sealed class Replicator
         Readiness = new Readiness(turn) { Clock = Clock };
         Retirement = new WriterRetirement(turn, store, Acks);
         Origins = new OriginWriter(turn, store, writes, Readiness);
-        Collector = new GarbageCollector(turn, store, writes, Acks, Readiness, Retirement, Origins);
         WriterCap = new WriterCap(turn, store, Retirement);
+        Collector = new GarbageCollector(turn, store, writes, Acks, Readiness, Retirement, Origins, new(turn, store, Acks, WriterCap));
         InitialSync = new InitialSync(turn, store);
         Refusals = new RefusalTracker(turn, store, InitialSync, HasRepairedWith);
         Takeover = new PlannerTakeover(turn);

@@ -48,15 +48,20 @@ internal sealed class ContinuationHandler(SwimStorage storage, StartupGate start
     public void OnLinkFailed(JobFailure failure, TaskContext task)
     {
         startup.WaitUntilStarted(task.CancellationToken);
-        if (JobRequests.ChildOf(failure.Key) is not { } id || storage.Jobs.Find(id) is not { } child) return;
-        if (child.StateName != AwaitingState.StateName) return;
-        if (failure.Code != "PARENT_FAILED" || storage.Jobs.Find(child.Payload.Parent!.Id) is not null)
+        if (JobRequests.ChildOf(failure.Key) is not { } id) return;
+        if (storage.Jobs.Find(id) is { } child && child.StateName == AwaitingState.StateName)
         {
-            HangfireLog.ContinuationStuck(_log, id, failure.Id, failure.Message);
-            return;
+            if (failure.Code != "PARENT_FAILED" || storage.Jobs.Find(child.Payload.Parent!.Id) is not null)
+            {
+                HangfireLog.ContinuationStuck(_log, id, failure.Id, failure.Message);
+                return;
+            }
+
+            Settle(storage, child, DeletedState.StateName);
         }
 
-        Settle(storage, child, DeletedState.StateName);
+        // A failure stays until it is deleted, and this one leaves nothing for a user to do.
+        storage.Cluster.Client.DeleteAsync(new() { WorkflowId = failure.Id }).BlockOrNull();
     }
 
     /// <summary>Does the work of the links that are pending, because they won't find the outcome of a removed or requeued job.</summary>

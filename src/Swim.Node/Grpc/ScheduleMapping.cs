@@ -21,6 +21,7 @@ internal static class ScheduleMapping
     private const int CronLengthMax = 256;
 
     private static readonly TimeSpan JitterMax = TimeSpan.FromHours(1);
+    private static readonly TimeSpan WindowMax = TimeSpan.FromMilliseconds(ScheduleState.WindowMaxMs);
 
     public static bool IsAmbiguous(string cron) => Split(cron) is (var dialect, { Length: <= CronLengthMax } expression)
         && CronAmbiguity.Find(ScheduleSyntax.InDialect(dialect, expression)) is not null;
@@ -35,7 +36,7 @@ internal static class ScheduleMapping
             RequireUnambiguous(CronOf(request.Cron, zone, nowMs), storedCron), zone.Name,
             ParseDurationMs("jitter", request.Jitter, grace < JitterMax ? grace : JitterMax),
             ParseEnum<OverlapPolicy>("overlap", request.Overlap), ParseEnum<CatchUpPolicy>("catch_up", request.CatchUp),
-            ParseDurationMs("catch_up_window", request.CatchUpWindow, grace));
+            ParseDurationMs("catch_up_window", request.CatchUpWindow, grace > WindowMax ? grace : WindowMax));
     }
 
     /// <summary>Returns the expression to store, and the dialect that it inherits, which is null if the request names one.</summary>
@@ -63,6 +64,7 @@ internal static class ScheduleMapping
 
     public static Schedule ToProto(ScheduleView view, long nowMs) => new()
     {
+        Namespace = view.Namespace,
         Name = view.Name,
         WorkflowName = view.Workflow,
         Cron = view.Timing.Cron,

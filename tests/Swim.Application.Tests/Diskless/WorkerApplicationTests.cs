@@ -69,6 +69,22 @@ public sealed class WorkerApplicationTests(SeparateCluster cluster, Databases da
     }
 
     [Fact]
+    public async Task Its_schedules_count_as_declared_while_it_runs_even_without_handlers()
+    {
+        await using (var app = new DisklessApp([cluster.Address], cluster.Token("submit mail:*"), static swim =>
+            swim.AddSchedule<IDigests>("caller", "@yearly", digests => digests.Send()).Services.AddRemoteTasks<IDigests>()))
+        {
+            await app.StartAsync();
+            await DisklessApp.UntilAsync(IsDeclaredAsync);
+        }
+
+        await DisklessApp.UntilAsync(async () => !await IsDeclaredAsync());
+
+        async Task<bool> IsDeclaredAsync() =>
+            (await cluster.Admin.ListDeclarationsAsync("default", default)).Schedules.Any(static schedule => schedule.Name == "caller");
+    }
+
+    [Fact]
     public async Task It_does_not_start_with_a_schedule_that_its_node_rejects()
     {
         await using var app = new DisklessApp([cluster.Address], cluster.Token("admin"), static swim =>

@@ -69,6 +69,34 @@ public sealed class KeptFailureTests
         Assert.Equal(1, (await cluster.Client.GetAsync(id)).Rollback.Unknown);
     }
 
+    [Fact]
+    public async Task A_successful_run_with_an_unknown_effect_expires_only_after_that_is_waived()
+    {
+        await using var cluster = Start(setsRetention: true);
+        const string Document = """
+            tasks:
+              - id: orders
+                foreach: [1]
+                complete: { tolerate: 1 }
+                rollback: each
+                tasks:
+                  - id: charge
+                    tool: builtin:delay
+                    arguments: { ms: 60000 }
+                    timeout_ms: 1000
+                    compensate: { tool: 'builtin:echo', arguments: { value: refund } }
+            """;
+        var id = (await cluster.Client.SubmitAsync(new() { Document = Document })).WorkflowId;
+
+        await cluster.AdvanceAsync(FromDays(10));
+        var run = await cluster.Client.GetAsync(id);
+        Assert.Equal((WorkflowState.Succeeded, 1), (run.State, run.Rollback.Unknown));
+        await cluster.Client.WaiveAsync(new() { WorkflowId = id, TaskId = "orders" });
+        await cluster.AdvanceAsync(FromDays(8));
+
+        await Assert.ThrowsAsync<SwimException>(() => cluster.Client.GetAsync(id));
+    }
+
     private static SwimTestCluster Start(bool setsRetention) => new(swim =>
     {
         swim.AddWorkflows<Account>().AddTasks<Mailer>();

@@ -69,6 +69,21 @@ public sealed class CatchUpTests
         Assert.Equal(month.Length > 0 ? [$"digest 2026-{month}-01 02:00:00Z"] : [], journal.Lines);
     }
 
+    [Theory, InlineData(5, 0, 5, 0), InlineData(5, 2, 2, 3), InlineData(93, 0, 90, 3)]
+    public async Task All_missed_occurrences_run_within_the_window_and_the_others_are_counted(int days, int window, int runs, int skipped)
+    {
+        var options = new ScheduleOptions { CatchUp = ScheduleCatchUp.All, CatchUpWindow = window > 0 ? TimeSpan.FromDays(window) : null };
+        await using var cluster = Clusters.Mailing(
+            out var journal, swim => swim.AddSchedule<Mailer>("daily", "0 12 * * *", m => m.Digest(SwimJob.Tick), options));
+
+        await cluster.KillAsync();
+        await cluster.AdvanceAsync(TimeSpan.FromDays(days));
+        await cluster.RestartAsync();
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(10));
+
+        Assert.Equal((runs, skipped), (journal.Lines.Count, (await cluster.Client.GetScheduleAsync(new() { Name = "daily" })).Skipped));
+    }
+
     [Fact]
     public async Task A_skipped_occurrence_does_not_run_when_the_policy_changes()
     {

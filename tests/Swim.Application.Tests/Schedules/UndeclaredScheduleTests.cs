@@ -79,7 +79,38 @@ public sealed class UndeclaredScheduleTests
     }
 
     [Fact]
-    public async Task A_different_schedule_starts_while_another_version_still_runs_its_own()
+    public async Task The_last_schedule_of_another_namespace_is_paused_too()
+    {
+        await using var cluster = Start(out _, static _ => { });
+        await cluster.Client.CreateScheduleAsync(new(Yearly("old", "shop")) { Namespace = "billing" });
+
+        await StepAsync(cluster, TimeSpan.FromMinutes(4));
+
+        Assert.True((await cluster.Client.GetScheduleAsync(new(Old) { Namespace = "billing" })).Undeclared);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_schedule_that_is_renamed_and_changed_waits_for_the_rollout(bool isRemoved)
+    {
+        await using var cluster = Start(out var journal, swim => Declare(isRemoved ? swim.RemoveSchedule("old") : swim, "new", false));
+        var old = await OtherVersionAsync(static swim => swim.AddSchedule<Mailer>("old", "25 * * * * *", m => m.Send(2)));
+        if (!isRemoved) old.Declaration.Build = "earlier";
+        using (await ConnectAsync(cluster, old))
+        {
+            await cluster.Client.DeleteScheduleAsync(New);
+            await cluster.Client.CreateScheduleAsync(old.Request!);
+            await StepAsync(cluster, TimeSpan.FromMinutes(4));
+            Assert.Equal("old", Assert.Single((await cluster.Client.ListSchedulesAsync(new())).Schedules).Name);
+        }
+
+        await StepAsync(cluster, TimeSpan.FromMinutes(4));
+
+        Assert.False((await cluster.Client.GetScheduleAsync(New)).Paused);
+        Assert.Equal(8, journal.Lines.Count);
+    }
+
+    [Fact]
+    public async Task A_different_schedule_starts_while_another_role_of_the_same_build_runs_its_own()
     {
         await using var cluster = Start(out _, static swim => Declare(swim, "new", isFlow: false));
         var old = await OtherVersionAsync(static swim => swim.AddSchedule<Mailer>("old", "25 * * * * *", m => m.Send(2)));

@@ -1,6 +1,7 @@
 using System.Text;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Xunit;
 using static Swim.Core.Tests.Methods.HandRun;
 
@@ -103,6 +104,29 @@ public sealed class MethodEndTests
 
         Assert.Equal(WorkflowState.Succeeded, run.View.State);
         Assert.Equal(1, Assert.Single(run.Status.StrayEffects).Step);
+    }
+
+    [Fact]
+    public void A_successful_run_with_a_stray_effect_expires_only_after_that_is_waived()
+    {
+        var brief = new ForgettingOptions
+        {
+            Retention = TimeSpan.FromSeconds(10),
+            Grace = TimeSpan.FromSeconds(2),
+            HintTtl = TimeSpan.FromSeconds(1),
+        };
+        var run = new HandRun(forgetting: brief, raisesLevel: true);
+        run.Decide(Call(1, hasUndo: true), Wait(2, deadlineMs: run.Cluster.NowMs + 1_000));
+        var charge = run.Take("step");
+        run.Decide(Return());
+        run.Succeed(charge, "7");
+
+        run.Cluster.RunFor(40_000);
+        Assert.Single(run.Status.StrayEffects);
+        Assert.IsType<Operated>(run.Cluster.Ask(1, new WaiveCommand("default", run.Id, "")));
+        run.Cluster.RunFor(20_000);
+
+        Assert.IsType<Refused>(run.Cluster.Ask(1, new GetCommand("default", run.Id, TimeSpan.Zero)));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Tests.Kernel;
 using Xunit;
 
 namespace Swim.Core.Tests.Operations;
@@ -38,6 +39,41 @@ public sealed partial class ScheduleTests
 
         Assert.Equal([500], Ticks);
         Assert.Equal(StartMs + 500_000, Progress.TickMs);
+    }
+
+    [Fact]
+    public void An_occurrence_that_ran_without_being_recorded_does_not_run_again_after_waiting_until_its_run_has_expired()
+    {
+        RaiseLevel();
+        Save(Rare with { Overlap = OverlapPolicy.Queue });
+        Until(490);
+        SubmitTick(500, takesMs: 0);
+        _cluster.Ask(_door, Saving(Rare with { Overlap = OverlapPolicy.Queue }, 0) with
+        {
+            Action = ScheduleAction.Replace,
+            Definition = KernelCluster.Submission("""{"tasks":[{"id":"w","wait_for":{"delay":"400s"}}]}""").Definition,
+        });
+        var triggered = Trigger("slow").Id;
+
+        Until(950);
+
+        Assert.Equal((StartMs + 500_000, triggered), (Progress.TickMs, Assert.Single(List(new([]))).Place.Id));
+    }
+
+    [Fact]
+    public void The_schedules_of_an_application_are_listed_from_every_namespace_and_node()
+    {
+        RaiseLevel();
+        foreach (var (space, application) in new[] { ("a", "shop"), ("b", "shop"), ("c", "other") })
+        {
+            var document = KernelCluster.Submission(
+                $$$"""{"labels":{"declared-by":"{{{application}}}"},"tasks":[{"id":"w","wait_for":{"delay":"1s"}}]}""").Definition;
+            _cluster.Ask(_door, new ScheduleCommand(space, "s", ScheduleAction.Create) { Timing = Rare, Definition = document });
+        }
+
+        var list = new ListSchedulesCommand("default", ListPlace.Start, 9, BucketSet.All()) { DeclaredBy = "shop" };
+        Assert.All([1, 2, 3], node => Assert.Equal(
+            ["a", "b"], Assert.IsType<SchedulesListed>(_cluster.Ask(node, list)).Schedules.Select(static s => s.View.Namespace).Order()));
     }
 
     [Fact]

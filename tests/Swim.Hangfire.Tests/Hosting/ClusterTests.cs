@@ -16,6 +16,9 @@ public sealed class ClusterTests
 
     public static void Work(PerformContext context) => Runs.Enqueue((context.BackgroundJob.Id, context.Storage));
 
+    [AutomaticRetry(Attempts = 0)]
+    public static void Fail() => throw new IOException("The mail server is down.");
+
     [DisableConcurrentExecution(1)]
     public static void WorkAlone(PerformContext context)
     {
@@ -133,6 +136,21 @@ public sealed class ClusterTests
         await host.Web.Services.GetServices<Client.Hosting.PeriodicService>().OfType<Running.ContinuationSweep>().Single().RunAsync(default);
 
         await host.WaitForStateAsync(child, "Succeeded");
+    }
+
+    [Fact]
+    public async Task Deleting_a_failed_parent_leaves_no_failed_link_behind()
+    {
+        await using var host = await TestHost.NodeAsync();
+        var parent = host.Jobs.Enqueue(() => Fail());
+        var child = host.Jobs.ContinueJobWith(parent, () => Work(null!));
+        await host.WaitForStateAsync(parent, "Failed");
+        var link = (await host.Swim.ListAsync(new() { NamePrefix = "hangfire:link" })).Workflows.Single();
+
+        host.Jobs.Delete(parent);
+
+        await host.WaitForStateAsync(child, "Deleted");
+        await Wait.UntilAsync(() => Jobs.Blocking.BlockOrNull(host.Swim.GetAsync(link.WorkflowId)) is null);
     }
 
     [Fact]

@@ -79,7 +79,7 @@ public sealed class CronTimesTests
     [InlineData("time_zone", "../../etc/hostname", "is not a time zone")]
     [InlineData("overlap", "quue", "Did you mean 'queue'?")]
     [InlineData("catch_up", "true", "latest, all, none")]
-    [InlineData("catch_up_window", "2d", "up to 1d")]
+    [InlineData("catch_up_window", "91d", "up to 90d")]
     [InlineData("jitter", "5", "such as 30s")]
     public void A_wrong_setting_is_named(string field, string value, string words)
     {

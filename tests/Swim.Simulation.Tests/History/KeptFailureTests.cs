@@ -1,6 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
+using Swim.Simulation.Tests.Backups;
 using Xunit;
 using static Swim.Simulation.Tests.History.SealingCluster;
 
@@ -9,6 +10,12 @@ namespace Swim.Simulation.Tests.History;
 /// <summary>What happens to failures if no retention is set. The default period is shortened to ten seconds.</summary>
 public sealed class KeptFailureTests
 {
+    // The failed task has used a result, so its cells refer to each other.
+    private const string FailsLater = """
+        {"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":"no"}},
+          {"id":"b","depends_on":["a"],"tool":"builtin:fail","arguments":{"message":"$OUTPUT[a]"}}]}
+        """;
+
     private static readonly ForgettingOptions Defaults = new()
     {
         DefaultRetention = TimeSpan.FromSeconds(10),
@@ -132,6 +139,88 @@ public sealed class KeptFailureTests
         cluster.Run(40);
 
         Assert.Equal("HISTORY_UNREADABLE", Assert.IsType<Refused>(cluster.Ask(Get(failure))).Code);
+    }
+
+    [Theory, InlineData(1, 36, true), InlineData(1, 36, false), InlineData(3, 14, true)]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
+    public void A_bucket_with_failures_outlasts_any_number_of_replaced_nodes(int size, int replacements, bool isArchived)
+    {
+        // With this limit, a bucket is full at 32 writer IDs.
+        const int Limit = 4;
+        var cluster = new SealingCluster(size + replacements, joining: size + replacements, world =>
+        {
+            (world.Retention, world.WritersLimit) = (Defaults, Limit);
+            if (!isArchived) world.Archiving = null;
+        });
+        foreach (var node in cluster.Nodes.Take(size))
+        {
+            node.UseSeeds(node.Index == 0 ? [] : [0]);
+            node.Start();
+        }
+
+        cluster.Run(6);
+        var failures = new List<WorkflowId>();
+        foreach (var (oldest, key) in BackupTrials.KeysIn(7, replacements).Index())
+        {
+            failures.Add(cluster.Submit(key, FailsLater, oldest));
+            cluster.Nodes[oldest + size].UseSeeds([oldest]);
+            cluster.Nodes[oldest + size].Start();
+            cluster.Run(3);
+            cluster.Nodes[oldest].BeginLeaving();
+            Assert.True(cluster.RunUntil(() => cluster.Nodes[oldest].HasLeft));
+            cluster.Run(4);
+        }
+
+        cluster.Run(20);
+        cluster.Restart(replacements);
+        cluster.Run(10);
+
+        var buckets = cluster.Simulator.UpNodes.Select(node => cluster.OwnBucket(failures[0], node.Index)).ToList();
+        Assert.Single(buckets.DistinctBy(static bucket => bucket.Digest));
+        Assert.All(buckets, bucket => Assert.InRange(bucket.Context.WriterCount, 1, replacements / 2));
+        Assert.All(buckets, bucket => Assert.Equal(isArchived, !bucket.UnarchivedCells.Any()));
+        Assert.IsType<Operated>(cluster.Ask(new RetryCommand("default", failures[0]) { RequestId = "retry" }, replacements));
+        cluster.Run(2);
+        var views = failures.ConvertAll(failure => Assert.IsType<Shown>(cluster.Ask(Get(failure), replacements)).View);
+        Assert.All(views, static view => Assert.Equal((WorkflowState.Partial, TaskState.Succeeded), (view.State, view.Tasks[0].State)));
+    }
+
+    [Fact]
+    public void A_restored_cluster_keeps_the_failures_of_its_backup_and_their_released_keys()
+    {
+        var cluster = Start();
+        var kept = Submit(cluster, "kept", Fails);
+        cluster.Run(25);
+        var (recent, success) = (Submit(cluster, "recent", Fails), Submit(cluster, "success", Succeeds));
+        cluster.Run(1);
+
+        var restored = cluster.Restore(cluster.BackUp());
+        restored.Resume();
+        restored.Run(40);
+
+        Assert.IsType<Refused>(restored.Ask(Get(success)));
+        Assert.All([kept, recent], failure => Assert.Equal(WorkflowState.Failed, restored.Show(failure).State));
+        Assert.True(restored.Ask(Submission("kept", Fails)) is Submitted { Existing: false } next && next.Id != kept);
+    }
+
+    [Fact]
+    public void Below_level_7_a_failure_expires_unless_the_level_rises_in_time()
+    {
+        var cluster = new SealingCluster(joining: 1, adjust: static world => world.Retention = Defaults);
+        cluster.Nodes[0].Upgrade(ClusterVersion.Minimum);
+        cluster.Join();
+        cluster.Run(6);
+        var early = Submit(cluster, "early", Fails);
+        cluster.Run(25);
+        var late = Submit(cluster, "late", Fails);
+        cluster.Run(1);
+
+        cluster.Nodes[0].Upgrade(ClusterVersion.V7);
+        cluster.Restart();
+        Assert.IsType<LevelAccepted>(cluster.Ask(new RaiseLevelCommand(ClusterVersion.V7)));
+        cluster.Run(25);
+
+        Assert.Equal((null, WorkflowState.Failed), (StateOf(cluster, early), StateOf(cluster, late)));
     }
 
     private static SealingCluster Start(int nodes = 1, bool isArchived = true, Action<SimWorld>? adjust = null) =>

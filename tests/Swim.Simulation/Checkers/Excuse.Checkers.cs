@@ -109,8 +109,7 @@ internal sealed partial record Excuse
         "An occurrence is missed if no node could enqueue it within 30 seconds plus the schedule's `Jitter`.");
 
     public static Excuse TickBeyondWindow { get; } = new(nameof(TickBeyondWindow), "docs/guide/schedules.md",
-        "An occurrence that is overdue by more than `CatchUpWindow` doesn't run. Without that option, an occurrence expires only if it "
-        + "is older than the grace period and a newer one is due.");
+        "An occurrence that is overdue by more than `CatchUpWindow` doesn't run.");
 
     public static Excuse TickWaitsForNodes { get; } = new(nameof(TickWaitsForNodes), "docs/reference/job-guarantees.md",
         "An occurrence waits if the nodes that store the previous run are unreachable, or if the cluster rejects the new run.");

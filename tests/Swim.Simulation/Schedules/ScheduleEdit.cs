@@ -21,8 +21,8 @@ internal sealed record ScheduleEdit(ScheduleCommand Command, long AskedMs, Spell
 
     public bool Saves => Action is ScheduleAction.Create or ScheduleAction.Replace;
 
-    /// <summary>True if the newest tick of this version runs at any age.</summary>
-    public bool KeepsNewestTick => Timing is { WindowMs: 0, CatchUp: not CatchUpPolicy.None };
+    /// <summary>How late a tick of this version may be. No scenario lasts as long as the default window.</summary>
+    public long WindowMs => Timing.WindowMs == 0 ? int.MaxValue : Timing.WindowMs;
 
     /// <summary>During a fault, one owner may have done what another refused.</summary>
     public bool MayCount => !IsCalm || Reply is not Refused;

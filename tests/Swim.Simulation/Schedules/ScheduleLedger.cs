@@ -38,8 +38,6 @@ internal sealed class ScheduleLedger(Simulator cluster, Troubles troubles) : IOb
 
     public long GraceMs => (long)cluster.World.Retention.Grace.TotalMilliseconds;
 
-    public long WindowOf(ScheduleTiming timing) => timing.WindowMs == 0 ? GraceMs : Math.Min(GraceMs, timing.WindowMs);
-
     /// <summary>What the nodes that are up hold of a run.</summary>
     public IEnumerable<WorkflowCells> CopiesOf(TickRun run) =>
         cluster.UpNodes.Select(node => Owners.Cells(node, run.Id)).OfType<WorkflowCells>();

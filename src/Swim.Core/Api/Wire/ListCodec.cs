@@ -96,12 +96,16 @@ internal static class ListCodec
     public static Command ToWire(Command command) => command is ListSchedulesCommand list
         ? new ListCommand(list.Namespace, list.After, list.Limit, 0, list.NamePart, "", list.Buckets)
         {
-            Search = new([]) { IsOfSchedules = true },
+            Search = new(list.DeclaredBy.Length > 0 ? [list.DeclaredBy] : []) { IsOfSchedules = true },
         }
         : command;
 
     public static Command FromWire(Command command) => command is ListCommand { Search.IsOfSchedules: true } list
-        ? new ListSchedulesCommand(list.Namespace, list.After, list.Limit, list.Buckets) { NamePart = list.NamePrefix }
+        ? new ListSchedulesCommand(list.Namespace, list.After, list.Limit, list.Buckets)
+        {
+            NamePart = list.NamePrefix,
+            DeclaredBy = list.Search.Labels is [var application] ? application : "",
+        }
         : command;
 
     public static Reply ToWire(Reply reply) =>

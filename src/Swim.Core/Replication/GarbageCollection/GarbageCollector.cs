@@ -24,8 +24,8 @@ namespace Swim.Core.Replication;
 /// also raises the bucket's low-water mark to the horizon.</item>
 /// <item>From then on, <c>LowWaterMarkCheck</c> rejects unknown workflows that were submitted before the mark, and sends
 /// <c>WorkflowsRefused</c>. A node whose workflow is rejected by all other owners quarantines it (<c>RefusalTracker</c>).</item>
-/// <item>In the same round, <c>WriterRetirement</c> removes obsolete writer IDs from the causal contexts, and <c>OriginWriter</c> records
-/// what is needed to detect a join of two clusters.</item>
+/// <item>In the same round, <c>WriterRetirement</c> removes obsolete writer IDs from the causal contexts, <c>CellReissuer</c> frees
+/// those of kept workflows, and <c>OriginWriter</c> records what is needed to detect a join of two clusters.</item>
 /// </list>
 /// <para>The invariants are:</para>
 /// <list type="bullet">
@@ -39,7 +39,7 @@ namespace Swim.Core.Replication;
 /// </remarks>
 internal sealed class GarbageCollector(
     TurnContext turn, CellStore store, CellWriter writes, ReplicationAcks acks, Readiness readiness, WriterRetirement retirement,
-    OriginWriter origins)
+    OriginWriter origins, CellReissuer reissuer)
 {
     /// <summary>The maximum number of workflows that the regular round collects in one tick.</summary>
     public const int CollectsMax = 128;
@@ -70,6 +70,8 @@ internal sealed class GarbageCollector(
     public int TombstoneCount => store.Buckets.Sum(static bucket => bucket.TombstoneCount);
 
     public Horizon Horizon => _horizon;
+
+    public CellReissuer Reissuer => reissuer;
 
     /// <summary>Knows whether two separate clusters have joined, which suspends the low-water marks from before the join.</summary>
     private ClusterOriginTracker Origins => store.System.Origins;
@@ -176,7 +178,7 @@ internal sealed class GarbageCollector(
             if (store.Find(_nextBucket) is { } bucket)
             {
                 store.CloseRecordIfLarge();
-                if (turn.Placement.Plans(_nextBucket) && isComplete(_nextBucket)) remaining -= Collect(bucket, horizon, remaining);
+                remaining -= ReissueAndCollect(bucket, horizon, remaining, isComplete);
                 if (remaining == 0) Expedite(_nextBucket);
                 origins.OnBucketVisited(bucket);
                 PurgeTombstones(bucket, horizon);
@@ -197,8 +199,8 @@ internal sealed class GarbageCollector(
         {
             var bucketNumber = _expeditedBuckets.Min;
             store.CloseRecordIfLarge();
-            var (bucket, plans) = (store.Find(bucketNumber), turn.Placement.Plans(bucketNumber) && isComplete(bucketNumber));
-            var collected = bucket is not null && plans ? Collect(bucket, horizon, remaining) : 0;
+            var bucket = store.Find(bucketNumber);
+            var collected = bucket is null ? 0 : ReissueAndCollect(bucket, horizon, remaining, isComplete);
             remaining -= collected;
             if (collected > 0) continue;
             _expeditedBuckets.Remove(bucketNumber);
@@ -239,6 +241,14 @@ internal sealed class GarbageCollector(
         _isLagging = Lag > 2 * grace;
     }
 
+    // Returns how much of the limit was used. Reissuing comes first, because it skips a workflow that has just been written to.
+    private int ReissueAndCollect(Bucket bucket, HlcTimestamp horizon, int limit, Func<int, bool> isComplete)
+    {
+        if (!isComplete(bucket.Number)) return 0;
+        var used = reissuer.Reissue(bucket, horizon, limit);
+        return turn.Placement.Plans(bucket.Number) ? used + Collect(bucket, horizon, limit - used) : used;
+    }
+
     private int Collect(Bucket bucket, HlcTimestamp horizon, int limit)
     {
         if (Assertions.Enabled)
@@ -260,8 +270,8 @@ internal sealed class GarbageCollector(
         foreach (var cells in due)
         {
             if (ScheduleVersions.IsSchedule(cells.Id)) CollectSchedule(cells);
-            else if (IsKept(cells)) writes.Write(KeptFailures.MarkOf(cells), CellPayloads.Empty);
             else if (cells.OutlivingRun is not null) ExtendRetention(cells);
+            else if (IsKept(cells)) writes.Write(KeptFailures.MarkOf(cells), CellPayloads.Empty);
             else CollectWorkflow(cells);
         }
 

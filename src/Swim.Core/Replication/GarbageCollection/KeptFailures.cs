@@ -26,10 +26,10 @@ internal static class KeptFailures
 
     /// <summary>
     /// Returns true if no setting deletes the workflow. It has the only copy of an entity's state, or the only record of an effect that
-    /// may have happened.
+    /// may have happened, or that nothing has compensated.
     /// </summary>
-    public static bool IsAlwaysKept(WorkflowCells cells) => DerivedRun.Of(cells).Summary is { Outcome: not WorkflowState.Succeeded } run
-        && (run.Facts?.Rollback is { Unknown: > 0 } || (IsFailure(run.Outcome) && IsEntity(cells)));
+    public static bool IsAlwaysKept(WorkflowCells cells) => DerivedRun.Of(cells).Summary is { } run
+        && (run.Facts?.Rollback is { Unknown: > 0 } || run.HasStrayEffects || (IsFailure(run.Outcome) && IsEntity(cells)));
 
     /// <summary>Returns the key of the workflow's <c>Kept</c> cell. An entity keeps its key, or it would restart empty.</summary>
     public static CellKey MarkOf(WorkflowCells cells) =>

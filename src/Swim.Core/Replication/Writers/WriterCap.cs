@@ -54,6 +54,9 @@ internal sealed class WriterCap(TurnContext turn, CellStore store, WriterRetirem
     public bool RejectsNewWork(int bucket) =>
         store.Find(bucket)?.Context is { } context && context.Highest(store.Writer) == 0 && HasReached(context, turn.Settings.WritersLimit);
 
+    /// <summary>Returns true if the context is half full.</summary>
+    public bool IsCrowded(DotContext context) => HasReached(context, turn.Settings.WritersLimit / 2);
+
     /// <summary>Checks all contexts, once per second.</summary>
     public void OnTick()
     {

@@ -80,8 +80,9 @@ internal sealed class WinnerChangeHandler(
 
     // Cells from the other side may still be in transit. The result that the task used may still win until both that result and its
     // writer's next write, which is its status, have arrived. A dot identifies one write, and the causal context is the set of writes that
-    // this node has seen.
+    // this node has seen. A reissued result was on every owner, although its first write may have left the context.
     private bool HasArrived(WorkflowCells cells, TaskInput input) => input.Dot == default
+        || (cells.Find(CellKind.Result, CellPayloads.ResultKey(input.Task, input.Dot)) is { } result && result.Dot != input.Dot)
         || (store.Find(cells.Bucket)?.Context is { } causalContext && causalContext.Contains(input.Dot)
             && causalContext.Contains(new Dot(input.Dot.Writer, input.Dot.Seq + 1)));
 

@@ -7,7 +7,7 @@ namespace Swim.Core.State;
 /// <summary>
 /// Brings expired workflows and tombstones from history files to the garbage collector, which examines only what is in memory. It searches
 /// each file's summary rows for archive entries that may have expired, and loads those entries a few at a time. The collector then decides
-/// as it does for any other workflow.
+/// as it does for any other workflow. Kept workflows are loaded only for <c>CellReissuer</c>.
 /// </summary>
 internal sealed class ArchiveExpirer(
     TurnContext turn, CellStore store, GarbageCollector collector, HistoryJobRunner jobs, ArchiveLoader loader)
@@ -22,6 +22,11 @@ internal sealed class ArchiveExpirer(
     private LocalBuckets? _localBuckets;
     private long _nextRoundTicks;
     private bool _isBusy;
+
+    // The buckets whose kept workflows this round loads.
+    private BucketSet _crowded = new();
+    private TimeSpan _reissueDelay;
+    private long _nextReissueTicks;
 
     /// <summary>Starts the next step of the current round, unless a job or the collector is still busy with the previous step.</summary>
     public void OnTick()
@@ -39,8 +44,19 @@ internal sealed class ArchiveExpirer(
         // requires a repair with every member, which takes only seconds after startup.
         if (store.History.All.Count == 0 || collector.Horizon.Value == default) return;
         _nextRoundTicks = turn.Now.After(collector.RoundTime);
+        _crowded = turn.Now.Ticks >= _nextReissueTicks ? TakeCrowdedBuckets() : new();
         foreach (var file in store.History.All) _filesToSearch.Enqueue(file);
         foreach (var place in collector.TakePlacesToLoad()) _placesToLoad.Enqueue(place);
+    }
+
+    // A bucket can stay crowded because of newer work, so its kept workflows are loaded less and less often.
+    private BucketSet TakeCrowdedBuckets()
+    {
+        var crowded = BucketsWhere(number => store.Find(number) is { } bucket && collector.Reissuer.IsNeededIn(bucket));
+        var delay = Math.Min((2 * _reissueDelay.Ticks) + collector.RoundTime.Ticks, turn.Settings.Forgetting.Grace.Ticks);
+        _reissueDelay = new TimeSpan(crowded.IsEmpty ? 0 : delay);
+        _nextReissueTicks = turn.Now.After(_reissueDelay);
+        return crowded;
     }
 
     // If the load fails, the collector asks for the place again when it next sees the tombstone.
@@ -55,10 +71,10 @@ internal sealed class ArchiveExpirer(
         var thresholds = new ExpiryThresholds(collector.Horizon.SlowestMs, collector.Horizon.Value.PhysicalMs, turn.Settings.Forgetting);
         while (_filesToSearch.TryDequeue(out var file))
         {
-            if (file is not { LiveCount: > 0, Table: { } table } || !thresholds.MayHaveExpired(table)) continue;
+            if (file is not { LiveCount: > 0, Table: { } table } || (_crowded.IsEmpty && !thresholds.MayHaveExpired(table))) continue;
             var (_, planned, owned) = GetLocalBuckets();
             _isBusy = true;
-            jobs.Start(new FindExpiredJob(file.Snapshot(), thresholds, planned, owned), expired =>
+            jobs.Start(new FindExpiredJob(file.Snapshot(), thresholds, planned, owned, _crowded), expired =>
             {
                 _isBusy = false;
                 foreach (var address in expired ?? []) _expiredEntries.Enqueue(address);

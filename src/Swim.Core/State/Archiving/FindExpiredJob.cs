@@ -40,9 +40,11 @@ internal sealed record ExpiryThresholds(long NowMs, long HorizonMs, ForgettingOp
 
 /// <summary>
 /// Finds a history file's archive entries that may have expired, in file order. It considers workflows in the buckets that this node plans
-/// (<paramref name="Planned"/>), and tombstones in the buckets that it owns (<paramref name="Owned"/>).
+/// (<paramref name="Planned"/>), and tombstones in the buckets that it owns (<paramref name="Owned"/>). It also finds the kept workflows in
+/// the buckets that are <paramref name="Crowded"/> with writer IDs.
 /// </summary>
-internal sealed record FindExpiredJob(FileSnapshot Snapshot, ExpiryThresholds Thresholds, BucketSet Planned, BucketSet Owned)
+internal sealed record FindExpiredJob(
+    FileSnapshot Snapshot, ExpiryThresholds Thresholds, BucketSet Planned, BucketSet Owned, BucketSet Crowded)
     : HistoryJob<List<ArchiveAddress>>
 {
     public override HistoryLane Lane => HistoryLane.Upkeep;
@@ -55,7 +57,14 @@ internal sealed record FindExpiredJob(FileSnapshot Snapshot, ExpiryThresholds Th
             where Thresholds.MayHaveExpired(kind, reader.Section)
             from row in reader.ReadRows(kind == SectionKind.Tombstones ? Owned : Planned)
             where Thresholds.IsExpired(row)
-            select new ArchiveAddress(row.Bucket, Snapshot.File, row.EntryOrdinal);
-        return [.. expired.Distinct().OrderBy(static address => address.Ordinal)];
+            select row;
+        var kept =
+            from kind in Enum.GetValues<SectionKind>()
+            where kind != SectionKind.Tombstones && !Crowded.IsEmpty
+            from row in new RowReader(disk, Snapshot, kind).ReadRows(Crowded)
+            where row.RetentionMs is HistoryRow.KeptByDefault or HistoryRow.Forever
+            select row;
+        var addresses = expired.Concat(kept).Select(row => new ArchiveAddress(row.Bucket, Snapshot.File, row.EntryOrdinal));
+        return [.. addresses.Distinct().OrderBy(static address => address.Ordinal)];
     }
 }

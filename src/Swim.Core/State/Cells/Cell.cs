@@ -55,6 +55,12 @@ internal sealed class Cell
     /// <summary>The unique ID of the write.</summary>
     public Dot Dot { get; }
 
+    /// <summary>True if the cell is older than its writer ID, which is so if <c>CellReissuer</c> has given it a new dot.</summary>
+    internal bool IsReissued => WriterId.WasTakenAfter(Dot.Writer, Timestamp);
+
+    /// <summary>The dot by which other cells refer to a result. It is the dot of the result's first write.</summary>
+    internal Dot ResultTag => new(Key.Subkey.B, Key.Subkey.C);
+
     /// <summary>The value in its canonical encoding.</summary>
     public ReadOnlyMemory<byte> Payload => _payload;
 

@@ -517,7 +517,11 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
         // refers to it.
         foreach (var (writer, _) in purge.RetiredWriters)
         {
-            foreach (var cells in bucket.Workflows) PurgeOldScheduleVersions(cells, writer);
+            foreach (var cells in bucket.Workflows)
+            {
+                PurgeOldScheduleVersions(cells, writer);
+                cells.ForgetWriter(writer);
+            }
         }
 
         bucket.RetireWriters(purge.RetiredWriters);

@@ -14,7 +14,7 @@ namespace Swim.Core.State;
 /// number, or the last dropped attempt.</item>
 /// <item>The hybrid logical timestamp, and then the node ID. The later write wins, except for a definition. A status includes both in its
 /// own rank.</item>
-/// <item>The dot, which is the write's unique ID.</item>
+/// <item>The dot, which is the write's unique ID. The younger writer ID wins, so that a reissued cell replaces its original.</item>
 /// <item>The payload's bytes.</item>
 /// </list>
 /// <para>The order is total, so replicas choose the same winner even if timestamps are equal. Taking the maximum of a total order obeys
@@ -54,6 +54,7 @@ internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subke
         if (left.Key.Kind == CellKind.Successor) order = SuccessorLink.Of(left).Number.CompareTo(SuccessorLink.Of(right).Number);
         if (left.Key.Kind == CellKind.DroppedAttempts) order = DroppedAttempts.Of(left).Last.CompareTo(DroppedAttempts.Of(right).Last);
         if (order == 0 && left.Key.Kind != CellKind.Status) order = CompareTimestamps(left, right);
+        if (order == 0) order = WriterId.BirthOf(left.Dot.Writer).CompareTo(WriterId.BirthOf(right.Dot.Writer));
         if (order == 0) order = left.Dot.CompareTo(right.Dot);
         return order != 0 ? order : left.Payload.Span.SequenceCompareTo(right.Payload.Span);
     }

@@ -17,7 +17,7 @@ internal static class ResultOrder
         if (order == 0) order = leftCell.Timestamp.CompareTo(rightCell.Timestamp);
         if (order == 0) order = leftCell.Node.CompareTo(rightCell.Node);
         if (order == 0) order = left.Attempt.CompareTo(right.Attempt);
-        return order != 0 ? order : leftCell.Dot.CompareTo(rightCell.Dot);
+        return order != 0 ? order : leftCell.ResultTag.CompareTo(rightCell.ResultTag);
     });
 
     /// <summary>

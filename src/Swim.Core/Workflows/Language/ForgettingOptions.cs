@@ -20,7 +20,7 @@ public sealed record ForgettingOptions
 
     /// <summary>Gets the time to keep a failed job or workflow that doesn't set its own retention, from <see cref="Retention"/> to 3,650
     /// days. By default, <see cref="Retention"/> applies if you have set it. Otherwise, failures don't expire.</summary>
-    /// <remarks>A failed entity never expires. Neither does a failed or cancelled run with an effect whose outcome is unknown.</remarks>
+    /// <remarks>A failed entity never expires. Neither does a run with an effect that you have yet to waive.</remarks>
     public TimeSpan? FailedRetention { get; init; }
 
     /// <summary>The value of <see cref="Retention"/> if it isn't set. Only tests change it.</summary>

@@ -36,7 +36,7 @@ internal static class StaleInputs
     /// zero and the hash holds the task's state.
     /// </summary>
     public static TaskInput CurrentOutcomeOf(WorkflowCells cells, RunState run, int task) =>
-        cells.WinnerOf(task) is { } cell ? new(task, cell.Dot, RunPayloads.Result(cell).Hash) : new(task, default, (ulong)run[task]);
+        cells.WinnerOf(task) is { } cell ? new(task, cell.ResultTag, RunPayloads.Result(cell).Hash) : new(task, default, (ulong)run[task]);
 
     /// <summary>
     /// Returns the recorded inputs of the attempt in the task's current status. Returns null if it had none, or if their cell hasn't
@@ -63,7 +63,8 @@ internal static class StaleInputs
 
         // Without a dot, the task had no result when the input was recorded, and `Hash` holds the task's state instead.
         if (input.Dot == default) return (ulong)run[input.Task] != input.Hash;
-        return cells.WinnerOf(input.Task) is not { } winner || (winner.Dot != input.Dot && RunPayloads.Result(winner).Hash != input.Hash);
+        return cells.WinnerOf(input.Task) is not { } winner
+            || (winner.ResultTag != input.Dot && RunPayloads.Result(winner).Hash != input.Hash);
     }
 
     // An attempt can win after the other side of a partition has dropped its number, and its inputs with it. Inputs change only through a

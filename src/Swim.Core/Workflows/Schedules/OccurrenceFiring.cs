@@ -64,12 +64,31 @@ internal sealed class OccurrenceFiring(
     private bool IsCurrent =>
         MayWrite() && store.Find(schedule.Cells.Id) is { } cells && cells == schedule.Cells && VersionOf(cells).SequenceEqual(_version);
 
+    private string RunKey => Timetables.RunKeyOf(schedule.Stored.Name, _occurrenceText);
+
     public void Begin()
+    {
+        // Another node may have submitted this occurrence, and crashed before recording it. If the occurrence then waited for another run
+        // until its key was forgotten, it would run twice. A key is remembered for at least the grace period.
+        var isOld = turn.Now.WallMs - due.AtMs >= turn.Settings.Forgetting.Grace.TotalMilliseconds / 2;
+        if (isOld && _overlap != OverlapPolicy.Allow) send(new FindCommand(_namespace, RunKey), OnOwnRunRead);
+        else CheckEarlierRuns();
+    }
+
+    // Submitting an occurrence again starts nothing while its key is taken, so it can't overlap.
+    private void OnOwnRunRead(Reply reply)
+    {
+        if (!IsCurrent) onDone(null);
+        else if (reply is Found or Refused { Code: WorkflowFinder.Collected }) Submit();
+        else CheckEarlierRuns();
+    }
+
+    private void CheckEarlierRuns()
     {
         if (_overlap != OverlapPolicy.Allow)
         {
             // A backfill may have run this same occurrence, which doesn't overlap with itself.
-            var ownPlace = WorkflowId.PlaceOf(_namespace, Timetables.RunKeyOf(schedule.Stored.Name, _occurrenceText));
+            var ownPlace = WorkflowId.PlaceOf(_namespace, RunKey);
             foreach (var run in schedule.PossiblyUnrecordedRuns(due).Where(CanReachMajority).Prepend(_lastRun))
             {
                 if (run != default && run.Place != ownPlace) _runsToCheck.Enqueue(run);

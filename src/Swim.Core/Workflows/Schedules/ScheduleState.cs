@@ -34,6 +34,9 @@ internal sealed class ScheduleState(TurnContext turn, CellStore store, WorkflowC
     /// </summary>
     public const long MissedAfterMs = 30_000;
 
+    /// <summary>The longest catch-up window, which is also the default. It limits the backlog after an outage or a clock error.</summary>
+    public const long WindowMaxMs = 90 * TimeSpan.MillisecondsPerDay;
+
     // An occurrence that doesn't have to wait starts its run within this time after its jitter.
     private const long PromptMs = 1_000;
 
@@ -94,6 +97,10 @@ internal sealed class ScheduleState(TurnContext turn, CellStore store, WorkflowC
     private long NowMs => turn.Now.WallMs;
 
     private long GraceMs => (long)turn.Settings.Forgetting.Grace.TotalMilliseconds;
+
+    // Below level 7, an occurrence is skipped after the grace period without any record. So those that were that old when the level rose
+    // stay skipped. This is null below that level.
+    private long? SkippedByOldRuleUntilMs => store.System.Level.ActiveSinceMs(ClusterVersion.V7) - GraceMs;
 
     // The remaining range of the backfill, or the default value if nothing remains.
     private TickRange Backfill
@@ -220,7 +227,7 @@ internal sealed class ScheduleState(TurnContext turn, CellStore store, WorkflowC
     {
         var (timing, missedBefore) = (stored.Timing, NowMs - stored.Timing.JitterMs - MissedAfterMs);
         var first = FirstInWindow(HandledUntilMs);
-        if ((first is null || first > NowMs) && NewestBeyondGrace() is { } overdue)
+        if ((first is null || first > NowMs) && NewestBeyondWindow() is { } overdue)
             return OccurrenceAt(overdue, mustQueue: timing.CatchUp == CatchUpPolicy.All);
         if (first is not { } occurrenceMs) return null;
         if (occurrenceMs >= missedBefore || (Progress.IsQueueing && timing.Overlap == OverlapPolicy.Queue))
@@ -233,27 +240,24 @@ internal sealed class ScheduleState(TurnContext turn, CellStore store, WorkflowC
         };
     }
 
-    // Returns the newest unhandled occurrence in the past, which runs at any age unless the schedule's settings rule that out. Below level
-    // 7, an occurrence is skipped after the grace period without any record, so those that were that old when the level rose stay skipped.
-    private long? NewestBeyondGrace()
+    // Returns the newest unhandled occurrence in the past, which runs at any age unless the schedule's settings rule that out.
+    private long? NewestBeyondWindow()
     {
-        if (stored.Timing is not { WindowMs: 0, CatchUp: not CatchUpPolicy.None }) return null;
-        if (store.System.Level.ActiveSinceMs(ClusterVersion.V7) is not { } levelMs) return null;
-        return Occurrences?.Next(Math.Max(HandledUntilMs, levelMs - GraceMs)) is { } missed && missed <= NowMs
-            ? LatestStarted(missed)
-            : null;
+        if (stored.Timing is not { WindowMs: 0, CatchUp: not CatchUpPolicy.None } || SkippedByOldRuleUntilMs is not { } skippedMs)
+            return null;
+        return Occurrences?.Next(Math.Max(HandledUntilMs, skippedMs)) is { } missed && missed <= NowMs ? LatestStarted(missed) : null;
     }
 
-    // Returns the first occurrence after the given time that is still within the catch-up window, which is at most the grace period.
+    // Returns the first occurrence after the given time that is still within the catch-up window.
     private long? FirstInWindow(long afterMs)
     {
-        var (timing, graceMs) = (stored.Timing, GraceMs);
-        var windowMs = timing.WindowMs == 0 ? graceMs : Math.Min(graceMs, Math.Max(MissedAfterMs, timing.WindowMs));
+        var (timing, limitMs) = (stored.Timing, Math.Max(GraceMs, Math.Min(WindowMaxMs, NowMs - (SkippedByOldRuleUntilMs ?? NowMs))));
+        var windowMs = timing.WindowMs == 0 ? limitMs : Math.Min(limitMs, Math.Max(MissedAfterMs, timing.WindowMs));
         var occurrenceMs = Occurrences?.Next(Math.Max(afterMs, NowMs - timing.JitterMs - windowMs));
 
-        // Jitter doesn't extend the window beyond the grace period.
-        for (var checks = 0; occurrenceMs is { } old && NowMs - JitteredStartOf(old) >= graceMs; checks++)
-            occurrenceMs = Occurrences!.Next(checks < JitterChecksMax ? old : NowMs - graceMs);
+        // Jitter doesn't extend the window beyond its limit.
+        for (var checks = 0; occurrenceMs is { } old && NowMs - JitteredStartOf(old) >= limitMs; checks++)
+            occurrenceMs = Occurrences!.Next(checks < JitterChecksMax ? old : NowMs - limitMs);
         return occurrenceMs;
     }
 

@@ -34,9 +34,7 @@ internal sealed class NoTickIsLostChecker(ScheduleLedger ledger) : ScheduleCheck
         if (timing.Overlap == OverlapPolicy.Skip
             && schedule.CountingRuns.Any(run => run.BegunMs <= by && run.OpenUntilMs + ScheduleLedger.PromptMs >= from)
             && Use(Excuse.TickSkipped, schedule, tick)) return false;
-        var isBeyondWindow = by - from - timing.JitterMs >= Ledger.WindowOf(timing) || by - from >= Ledger.GraceMs;
-        var canExpire = !version.KeepsNewestTick || by - from >= version.PeriodMs;
-        if (isBeyondWindow && canExpire && Use(Excuse.TickBeyondWindow, schedule, tick)) return false;
+        if (by - from - timing.JitterMs >= version.WindowMs && Use(Excuse.TickBeyondWindow, schedule, tick)) return false;
         return IsInReach(schedule, version, from, by) || !Use(Excuse.TickMissed, schedule, tick);
     }
 

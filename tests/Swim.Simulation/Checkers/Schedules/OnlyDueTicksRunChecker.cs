@@ -23,10 +23,7 @@ internal sealed class OnlyDueTicksRunChecker(ScheduleLedger ledger) : ScheduleCh
         return sent - late > run.Version.Timing.JitterMs + LateMax(run.Version) ? "is too late to be caught up" : null;
     }
 
-    private long WindowOf(ScheduleEdit version) =>
-        Math.Max(Ledger.WindowOf(version.Timing), version.KeepsNewestTick ? version.PeriodMs : 0);
-
-    private long LateMax(ScheduleEdit version) => Math.Min(WindowOf(version), version.Timing switch
+    private static long LateMax(ScheduleEdit version) => Math.Min(version.WindowMs, version.Timing switch
     {
         { Overlap: OverlapPolicy.Queue } or { CatchUp: CatchUpPolicy.All } => long.MaxValue,
         { CatchUp: CatchUpPolicy.Latest } => Math.Max(ScheduleLedger.MissedMs, version.PeriodMs),

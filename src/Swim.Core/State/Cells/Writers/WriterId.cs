@@ -43,6 +43,9 @@ internal static class WriterId
     /// <summary>Returns the earliest timestamp that is later than everything written before that birth.</summary>
     public static HlcTimestamp TimeOf(ulong birth) => HlcTimestamp.From(EpochUnixMs + ((long)(birth + 1) * 1000 / BirthsPerSecond), 0);
 
+    /// <summary>Returns true if the ID was taken after that time, even if its birth has the largest random offset.</summary>
+    public static bool WasTakenAfter(ulong writer, HlcTimestamp time) => BirthOf(writer) > BirthAt(time.PhysicalMs) + JitterMax;
+
     /// <summary>
     /// Returns a node's next writer ID. It is later than <paramref name="newest"/>, the newest known ID of the family (or 0), whatever the
     /// clock says. The ID is random if another member has the same family (<paramref name="isShared"/>), or if no later birth is possible.
