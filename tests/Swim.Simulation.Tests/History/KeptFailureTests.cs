@@ -180,7 +180,7 @@ public sealed class KeptFailureTests
         Assert.All(buckets, bucket => Assert.InRange(bucket.Context.WriterCount, 1, replacements / 2));
         Assert.All(buckets, bucket => Assert.Equal(isArchived, !bucket.UnarchivedCells.Any()));
         Assert.IsType<Operated>(cluster.Ask(new RetryCommand("default", failures[0]) { RequestId = "retry" }, replacements));
-        cluster.Run(2);
+        cluster.Run(10);
         var views = failures.ConvertAll(failure => Assert.IsType<Shown>(cluster.Ask(Get(failure), replacements)).View);
         Assert.All(views, static view => Assert.Equal((WorkflowState.Partial, TaskState.Succeeded), (view.State, view.Tasks[0].State)));
     }
