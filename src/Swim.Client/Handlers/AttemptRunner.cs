@@ -42,7 +42,7 @@ internal sealed class AttemptRunner(
         var startedAt = Stopwatch.GetTimestamp();
         using var span = telemetry.Begin(task);
         var outcome = await RunInSpanAsync(task, node, outbox, span, stop).ConfigureAwait(false);
-        telemetry.End(task, span, startedAt, outcome, outbox.Mask);
+        telemetry.End(task, span, startedAt, outcome);
         if (reports is not null && IsPartOfReport(task)) reports.OnAttemptEnded(task, outcome, IsReport(task));
         return outcome;
     }
@@ -139,7 +139,7 @@ internal sealed class AttemptRunner(
         var failure = new AttemptFailure
         {
             Code = AttemptOutbox.Truncate(explicitFailure?.Code ?? exception.GetType().Name),
-            Message = AttemptOutbox.Truncate(exception.Message),
+            Message = outbox.Visible(exception.Message),
             Permanent = explicitFailure is { Retryable: false },
             RetryAfterMs = (long)(explicitFailure?.RetryAfter.TotalMilliseconds ?? 0),
         };

@@ -185,6 +185,9 @@ internal sealed record ListSchedulesCommand(string Namespace, ListPlace After, i
     /// <summary>Includes only schedules whose name contains this string, ignoring case.</summary>
     internal string NamePart { get; init; } = "";
 
+    /// <summary>If not empty, selects the schedules that this application has declared, in every namespace. It requires level 7.</summary>
+    internal string DeclaredBy { get; init; } = "";
+
     internal override PageReply PageOf(IEnumerable<ListEntry> entries, bool hasMore, BucketSet missing) =>
         new SchedulesListed([.. entries.OfType<ListedSchedule>()], hasMore, missing);
 }

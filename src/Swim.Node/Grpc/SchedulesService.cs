@@ -92,15 +92,20 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
     {
         RequestText.Check("name_contains", request.NameContains);
         var page = new ListWorkflowsRequest { PageSize = request.PageSize, PageToken = request.PageToken };
-        var command = ListMapping.FromProto(page, RequestText.NamespaceOf(request.Namespace, context));
+        RequestText.Check("declared_by", request.DeclaredBy);
+        var declaredBy = node.ClusterLevel >= ClusterVersion.V7 ? request.DeclaredBy : "";
+        var command = ListMapping.FromProto(page, declaredBy.Length > 0 ? "default" : RequestText.NamespaceOf(request.Namespace, context));
         var list = new ListSchedulesCommand(command.Namespace, command.After, command.Limit, command.Buckets)
         {
             NamePart = request.NameContains,
+            DeclaredBy = declaredBy,
         };
         var listed = await _core.SendAsync<SchedulesListed>(list, context).ConfigureAwait(false);
+        var visible = listed.Schedules.Where(
+            entry => declaredBy.Length == 0 || ApiCall.Of(context)?.Grants.Covers(entry.View.Namespace) != false);
         return new ListSchedulesResponse
         {
-            Schedules = { listed.Schedules.Select(entry => ScheduleMapping.ToProto(entry.View, NowMs)) },
+            Schedules = { visible.Select(entry => ScheduleMapping.ToProto(entry.View, NowMs)) },
             NextPageToken = ListMapping.NextPageTokenOf(listed),
             Incomplete = !listed.Missing.IsEmpty,
             FilteredByName = list.NamePart.Length > 0,

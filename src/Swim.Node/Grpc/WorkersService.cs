@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 using Swim.Core.Scheduling;
 using Swim.Node.Calls;
 using Swim.Node.Security.Access;
@@ -103,11 +104,14 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
     {
         using var closing = CancellationTokenSource.CreateLinkedTokenSource(cancel, node.Stopping);
         var messages = incoming.GetAsyncEnumerator(closing.Token);
+        var onlyDeclares = false;
         try
         {
             var helloMessage = await ReadHelloAsync(messages, closing).ConfigureAwait(false);
             var hello = ValidateHello(helloMessage) with { IsInProcess = isInProcess };
             call?.RequirePools([.. hello.Pools.Select(static pool => pool.Pool)]);
+            onlyDeclares = hello.Pools.Count == 0;
+            if (onlyDeclares) call?.RequireAction(ActionGrants.Enqueue);
             if (!HelloRules.HasSpaceForMarks(hello, NodeParts.Of(node).State.Marks))
                 throw ApiErrors.Invalid($"A cluster keeps {DeclaredMarks.CountMax} declarations of sensitive members at most.");
             using var declared = node.Declarations.Add(DeclarationCollector.Of(helloMessage, call));
@@ -119,7 +123,7 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
             if (dismissal is not null) throw ApiErrors.Of(dismissal);
         }
         catch (Exception exception) when (exception is RpcException or OperationCanceledException or IOException
-            && call is { Grants.MayServeAny: false, Denied: null } && !node.Stopping.IsCancellationRequested)
+            && call is { Grants.MayServeAny: false, Denied: null } && !onlyDeclares && !node.Stopping.IsCancellationRequested)
         {
             throw call.Deny(call.MissingPermission("a serve grant for each of the worker's pools"));
         }
@@ -151,7 +155,7 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
     private static WorkerHello ValidateHello(V1.WorkerHello helloMessage)
     {
         var hello = WorkerMapping.FromProto(helloMessage);
-        var errors = string.Join('\n', HelloRules.FaultsIn(hello).Take(ErrorsShownMax));
+        var errors = string.Join('\n', HelloRules.FaultsIn(hello, helloMessage.Schedules.Count > 0).Take(ErrorsShownMax));
         return errors.Length == 0 ? hello : throw ApiErrors.Invalid(TrailerLimit.Shorten(errors));
     }
 }

@@ -243,6 +243,7 @@ internal sealed partial class Bucket
     internal static void AddReferencedWriters(Cell cell, HashSet<ulong> referenced)
     {
         referenced.Add(cell.Dot.Writer);
+        if (cell.IsReissued) return;
         if (cell.Key.Kind == CellKind.Status) referenced.Add(cell.Status.Detail.Result.Writer);
         if (cell.Key.Kind == CellKind.Inputs)
             referenced.UnionWith(RunPayloads.Inputs(cell).Inputs.Select(static input => input.Dot.Writer));

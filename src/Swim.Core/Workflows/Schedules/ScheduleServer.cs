@@ -42,11 +42,12 @@ internal sealed class ScheduleServer(
     /// </summary>
     public SchedulesListed List(ListSchedulesCommand list, BucketSet served, BucketSet missing)
     {
-        var schedules = clock.Index.After(list.Namespace, list.After, list.NamePart)
+        var schedules = clock.Index.Select(list)
             .Where(place => served.Contains(Buckets.BucketOf(place.Id.Place)))
             .Select(place => ScheduleState.Of(turn, store, place.Id)).OfType<ScheduleState>()
-            .Where(schedule => schedule.Namespace == list.Namespace).Take(list.Limit + 1).ToList();
-        return new SchedulesListed([.. schedules.Take(list.Limit).Select(ToListed)], schedules.Count > list.Limit, missing);
+            .Take(list.Limit + 1).ToList();
+        var page = schedules.Take(list.Limit).Select(schedule => ToListed(schedule, list.DeclaredBy.Length > 0 ? schedule.Namespace : ""));
+        return new SchedulesListed([.. page], schedules.Count > list.Limit, missing);
     }
 
     private string SensitivePathsOf(StoredSchedule schedule, ReadOnlyMemory<byte> definition) => SensitivePaths.Union(
@@ -70,10 +71,10 @@ internal sealed class ScheduleServer(
         return options.Headers.Span.SequenceEqual((command.Options?.Headers ?? default).Span) ? null : options;
     }
 
-    private ListedSchedule ToListed(ScheduleState schedule)
+    private ListedSchedule ToListed(ScheduleState schedule, string @namespace)
     {
         using var subjectScope = store.CurrentWork.BeginScope(new Subject(schedule.Cells.Id, schedule.Stored.Name));
-        return new ListedSchedule(PositionOf(schedule), clock.ViewOf(schedule));
+        return new ListedSchedule(PositionOf(schedule), clock.ViewOf(schedule) with { Namespace = @namespace });
     }
 
     // A run that counts for the overlap policy is recorded first, so that no occurrence starts without knowing about it. The reply waits

@@ -23,11 +23,13 @@ internal static class HelloRules
     private const int TokensMax = 20_000;
 
     /// <summary>Returns a message for each error in the hello. If there are none, it can be passed to the core.</summary>
-    public static IEnumerable<string> FaultsIn(WorkerHello hello)
+    /// <remarks>A worker that <paramref name="declaresSchedules"/> needs no pool.</remarks>
+    public static IEnumerable<string> FaultsIn(WorkerHello hello, bool declaresSchedules = false)
     {
         if (hello.Id.Length is 0 or > IdLengthMax || hello.Id.Any(char.IsControl))
             yield return $"The worker's ID must have 1 to {IdLengthMax} characters in one line.";
-        if (hello.Pools.Count is 0 or > PoolsMax) yield return $"A worker must serve 1 to {PoolsMax} pools.";
+        if (hello.Pools.Count > PoolsMax || (hello.Pools.Count == 0 && !declaresSchedules))
+            yield return $"A worker must serve 1 to {PoolsMax} pools.";
         if (hello.Pools.DistinctBy(static pool => pool.Pool).Count() < hello.Pools.Count) yield return "A pool is named twice.";
         if (hello.Pools.Sum(static pool => pool.Handlers.Count) > HandlersMax) yield return $"A worker can have {HandlersMax} tasks.";
         if (hello.TotalSlots is < 0 or > SlotsMax) yield return $"total_slots must be 1 to {SlotsMax}, or 0 for no limit.";

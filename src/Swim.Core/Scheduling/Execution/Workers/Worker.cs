@@ -56,8 +56,8 @@ internal sealed class Worker(long connection, WorkerHello hello)
         IsRetired = IsRetired,
         Hangs = IsHung,
         Attempts = IsHung ? Attempts.Values.Count(static attempt => attempt.HasEnded || !attempt.IsHung) : Attempts.Count,
-        Usage = Slots.Max(static slots => (double)slots.Busy / slots.Count),
-        Backlog = Slots.Max(static slots => (double)slots.Group.Ledger.Unmet / slots.Count),
+        Usage = Slots.Max(static slots => (double?)slots.Busy / slots.Count) ?? 0,
+        Backlog = Slots.Max(static slots => (double?)slots.Group.Ledger.Unmet / slots.Count) ?? 0,
     };
 }
 

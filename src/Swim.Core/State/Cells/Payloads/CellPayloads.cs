@@ -317,11 +317,11 @@ internal static class CellPayloads
         return isList && reader.End;
     }
 
-    // A status refers to its result by dot, so the result's subkey must contain the cell's own dot.
+    // A status refers to its result by dot, so the result's subkey must contain the cell's own dot, unless it was reissued.
     private static bool IsValidResult(Cell cell, ref MessagePackReader reader)
     {
         RunPayloads.ReadResult(ref reader);
-        return cell.Key.Subkey is var key && key.A < WorkflowLimits.TasksMax && new Dot(key.B, key.C) == cell.Dot;
+        return cell.Key.Subkey.A < WorkflowLimits.TasksMax && (cell.ResultTag == cell.Dot || cell.IsReissued);
     }
 
     private static DefinitionValue ReadDefinition(ref MessagePackReader reader)
