@@ -125,7 +125,7 @@ public sealed class DeclaredMarkTests
 
     private void AssertMasked(string shown, params string[] visible)
     {
-        Assert.Empty(shown.Split('\n').Where(line => line.Contains(_marker, StringComparison.OrdinalIgnoreCase)));
+        Assert.DoesNotContain(shown.Split('\n'), line => line.Contains(_marker, StringComparison.OrdinalIgnoreCase));
         Assert.All(visible, text => Assert.True(shown.Contains(text), $"'{text}' isn't shown in {shown[..Math.Min(shown.Length, 2_000)]}"));
     }
 

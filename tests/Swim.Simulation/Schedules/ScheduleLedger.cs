@@ -1,5 +1,4 @@
 using System.Globalization;
-using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.State;
 using Swim.Core.Workflows;
