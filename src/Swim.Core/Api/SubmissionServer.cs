@@ -55,6 +55,8 @@ internal sealed class SubmissionServer(
 
     public required JobKeyServer JobKeys { get; init; }
 
+    public required KeyRenewer Renewer { get; init; }
+
     public required KeyArbiter Keys { get; init; }
 
     public required KeyWaitTable KeyWaits { get; init; }
@@ -70,6 +72,9 @@ internal sealed class SubmissionServer(
     /// <summary>Continues a submission once the key of the proposal that it waited for is decided, or that is postponed.</summary>
     public Reply? OnKeyDecided(KeyWait wait, WorkflowCells proposal) => wait switch
     {
+        // The check has brought a cancellation that this node had missed. The forwarding node repeats the call, which then renews the key.
+        _ when proposal is not { Phase: WorkflowPhase.Active, RivalHolder: null } && Renewer.IsOutdated(wait.Submission.Command) =>
+            OwnerRejections.NotYet,
         KeyWait.BeforeStoring => ServeAgain(wait.Submission),
         KeyWait.BeforeAcknowledging stored => Acknowledge(proposal, stored.Durability),
         _ => throw new InvariantException("every wait for a key can be resumed"),

@@ -46,12 +46,12 @@ internal sealed class CommandComponents
             turn, writes, Finder, _durabilityWaits, components.DuePlans, components.PlannerRole, quorum, keyHistory,
             redirector, components.Planner.Holds, components.Planner.Keys.Absences, _abandoned);
         Signals = new SignalServer(turn, store, writes, Finder, _durabilityWaits, quorum, replicator.Acks, _parked, redirector);
-        _continuations = new ContinuationCanceller(turn, store, replicator.Readiness, Relay);
+        _continuations = new ContinuationCanceller(turn, store, replicator.Readiness, replicator.RepairedPeers, Relay);
         JobKeys = new JobKeyServer(
             turn, store, writes, components.Planner.JobKeys, components.PlannerRole, _durabilityWaits, replicator.WriterCap, keyHistory,
             replicator.Readiness.Clock, _continuations);
-        KeyRenewer = new KeyRenewer(store, keyHistory, JobKeys, replicator.ArchiveLoader);
-        components.Planner.JobKeys.RetainRenewedKey = KeyRenewer.Retain;
+        KeyRenewer = new KeyRenewer(turn, store, keyHistory, JobKeys, replicator.ArchiveLoader);
+        components.Planner.JobKeys.RetainRenewedKey = KeyRenewer.TryRetain;
         NamespaceLimiter = new NamespaceLimiter(turn, store);
         Preference = new SubmissionPreference(turn, store);
         System = new SystemHandler(turn, store, writes, replicator.Acks, replicator.RepairedPeers);
@@ -72,6 +72,7 @@ internal sealed class CommandComponents
             Plans = components.DuePlans,
             ArchiveGate = archiveGate,
             JobKeys = JobKeys,
+            Renewer = KeyRenewer,
             Keys = components.Planner.Keys,
             KeyWaits = KeyWaits,
         };

@@ -34,9 +34,17 @@ public sealed class KeptFailureTests
     }
 
     [Theory, InlineData(false, false), InlineData(true, false), InlineData(true, true)]
-    public async Task A_failed_entity_never_restarts_empty(bool setsRetention, bool continues)
+    [InlineData(true, false, true), InlineData(true, true, true)]
+    public async Task A_failed_entity_never_restarts_empty(bool setsRetention, bool continues, bool reusesKey = false)
     {
         await using var cluster = Start(setsRetention);
+        if (reusesKey)
+        {
+            await cluster.Client.EnqueueAsync<Account>(a => a.RunAsync(0), new() { Key = "account" });
+            await cluster.Client.CancelByKeyAsync("account");
+            await cluster.Client.EnqueueAsync<Account>(a => a.RunAsync(0), new() { Key = "account" });
+        }
+
         var account = cluster.Client.Entity("account", (Account a) => a.RunAsync(0));
         await account.SignalAsync(Account.Deposit, 100);
         if (continues) await account.SignalAsync(Account.End, "continue");

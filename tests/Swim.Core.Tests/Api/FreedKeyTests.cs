@@ -1,3 +1,4 @@
+using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Tests.Control;
@@ -11,10 +12,13 @@ public sealed class FreedKeyTests
 {
     private const string Key = "order";
 
-    private readonly KernelCluster _cluster = new(3);
+    private KernelCluster _cluster = new(3);
     private ulong _calls;
 
     public FreedKeyTests() => _cluster.CatchUp();
+
+    private int[] Owners => [.. _cluster.Replicas[new NodeId(1)].Placement!.Map
+        .HomeOwners(Buckets.BucketOf(WorkflowId.PlaceOf("default", Key))).ToArray().Select(static owner => (int)owner.Value)];
 
     [Fact]
     public void A_cancelled_job_keeps_its_key_until_the_level_is_raised()
@@ -54,6 +58,70 @@ public sealed class FreedKeyTests
         Assert.Equal(isRaised ? WorkflowState.Cancelled : WorkflowState.Running, StateOf(first.Id));
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void An_owner_that_has_missed_a_cancellation_does_not_skip_the_next_call(bool hasMissedJob)
+    {
+        RaiseLevel();
+        var (planner, stale, informed) = (Owners[0], Owners[1], Owners[2]);
+        if (hasMissedJob) Isolate(stale);
+        var first = Assert.IsType<Submitted>(_cluster.Ask(planner, Call(new SubmissionOptions())));
+        _cluster.RunFor(1_000);
+        Isolate(stale);
+        Assert.IsType<CancelAccepted>(_cluster.Ask(planner, new CancelCommand("default", first.Id)));
+        _cluster.Silence(planner);
+        _cluster.IsLost = static (_, _, _) => false;
+        var next = Call(new SubmissionOptions());
+
+        Assert.Equal(RefusalReason.Unavailable, Assert.IsType<Refused>(_cluster.AskOwner(stale, next)).Reason);
+        _cluster.Kill(planner);
+
+        Assert.NotEqual(first.Id, Assert.IsType<Submitted>(_cluster.Ask(informed, next)).Id);
+
+        void Isolate(int node) => _cluster.IsLost = (from, to, _) => from != to && (int)to.Value == node;
+    }
+
+    [Fact]
+    public void A_minority_skips_no_later_call_for_an_open_job_but_answers_a_repetition()
+    {
+        RaiseLevel();
+        var call = Call(new SubmissionOptions());
+        var first = Ask<Submitted>(call);
+        _cluster.Cut(1);
+        _cluster.RunFor(30_000);
+
+        Assert.Equal("NO_QUORUM", Ask<Refused>(Call(new SubmissionOptions())).Code);
+        Assert.Equal(first.Id, Ask<Submitted>(call).Id);
+    }
+
+    [Theory, InlineData(1), InlineData(2)]
+    public void A_cancellation_fails_if_silent_members_may_have_all_copies_of_a_continuation(int silent)
+    {
+        RaiseLevel();
+        var mute = Owners[^silent..];
+        _cluster.IsLost = (from, _, message) => message is ContinuationsResponse && mute.Contains((int)from.Value);
+
+        var reply = _cluster.Ask(Owners[0], new CancelKeyCommand("default", Key, NewCall()) { IsNewCall = true });
+
+        Assert.Equal(silent == 2 ? RefusalReason.Unavailable : (RefusalReason?)null, (reply as Refused)?.Reason);
+    }
+
+    [Fact]
+    public void The_key_of_a_continuation_stays_taken_after_its_cancelled_use_has_expired()
+    {
+        var second = TimeSpan.FromSeconds(1);
+        _cluster = new(3, forgetting: new() { Retention = 5 * second, Grace = 4 * second, HintTtl = second });
+        _cluster.CatchUp();
+        RaiseLevel();
+        var after = new SubmissionOptions { After = Submit(new SubmissionOptions(), "parent").Id };
+        var cancelled = Submit(after);
+        CancelKey();
+        var current = Submit(after);
+        _cluster.RunFor(60_000);
+        Assert.Equal("NOT_FOUND", Ask<Refused>(new GetCommand("default", cancelled.Id, TimeSpan.Zero)).Code);
+
+        Assert.Equal(current.Id, Submit(after).Id);
+    }
+
     private CallId NewCall() => new(_cluster.NowMs * CallId.UsPerMs, ++_calls);
 
     private void RaiseLevel() => Ask<LevelAccepted>(new RaiseLevelCommand(ClusterVersion.V7));
@@ -62,12 +130,14 @@ public sealed class FreedKeyTests
 
     private WorkflowState StateOf(WorkflowId id) => Ask<Shown>(new GetCommand("default", id, TimeSpan.Zero)).View.State;
 
-    private Submitted Submit(SubmissionOptions options, string key = Key)
+    private Submitted Submit(SubmissionOptions options, string key = Key) => Ask<Submitted>(Call(options, key));
+
+    private SubmitCommand Call(SubmissionOptions options, string key = Key)
     {
         const string Document = "{name: job, tasks: [{id: a, echo(1)}, {id: w, depends_on: [a], wait_for: {delay: 1h}}]}";
         var plain = KernelCluster.Submission(Loose.Json(Document), key);
         options = options with { Call = NewCall() };
-        return Ask<Submitted>(plain with { Id = options.AdjustId(plain.Id), Options = options, IsNewCall = true });
+        return plain with { Id = options.AdjustId(plain.Id), Options = options, IsNewCall = true };
     }
 
     private T Ask<T>(Command command)

@@ -46,6 +46,28 @@ public sealed class KeptKeyTests
     }
 
     [Fact]
+    public void The_next_job_with_a_cancelled_plain_key_waits_for_the_handler()
+    {
+        _node.Connect(slots: 2);
+        _node.Ask(new RaiseLevelCommand(ClusterVersion.V7));
+        var plain = _node.Submission();
+        var job = plain with { Key = "order", Id = plain.Id with { Place = WorkflowId.PlaceOf("default", "order") }, IsNewCall = true };
+        _node.Ask(job);
+        _node.Pass(1_000);
+        var first = _node.Assigned.Dequeue();
+        _node.Ask(new CancelCommand("default", job.Id));
+        _node.Pass(60_000);
+        _node.Ask(job);
+        _node.Pass(60_000);
+        Assert.Empty(_node.Assigned);
+
+        _node.End(first, hasFailed: true);
+        _node.Pass(500);
+
+        Assert.NotEqual(job.Id, Assert.Single(_node.Assigned).Dispatch.Attempt.Workflow);
+    }
+
+    [Fact]
     public void A_handler_that_never_returns_keeps_its_key_for_ten_minutes_also_over_a_new_connection()
     {
         var first = Begin(Keyed);

@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.State;
@@ -10,7 +11,8 @@ namespace Swim.Core.Api;
 /// Extends a cancellation by key to the continuations with that key. They are stored with their parents, in any bucket, so the key's
 /// planner asks every member for them, and then cancels each by its ID. See docs/internals/jobs.md.
 /// </summary>
-internal sealed class ContinuationCanceller(TurnContext turn, CellStore store, Readiness readiness, CommandRelay relay)
+internal sealed class ContinuationCanceller(
+    TurnContext turn, CellStore store, Readiness readiness, RepairedPeerTracker repairedPeers, CommandRelay relay)
 {
     private const int SearchesMax = 10_000;
 
@@ -20,6 +22,9 @@ internal sealed class ContinuationCanceller(TurnContext turn, CellStore store, R
 
     private readonly SortedDictionary<long, Search> _searchByRequest = [];
     private long _requestCount;
+
+    // The same members are usually silent in many searches, and a verdict examines every bucket.
+    private (BucketMap Map, List<NodeId> Silent, List<NodeId> Lost, bool IsHidden)? _lastVerdict;
 
     /// <summary>
     /// Cancels the continuations that were requested before <paramref name="before"/>. <paramref name="onDone"/> gets their IDs, and a
@@ -59,7 +64,11 @@ internal sealed class ContinuationCanceller(TurnContext turn, CellStore store, R
         if (_searchByRequest.Count == 0) return;
         foreach (var (request, search) in _searchByRequest.ToList())
         {
-            if (HaveAllAnswered(search) || turn.Now.Since(search.StartTicks) >= turn.Settings.ForwardTimeout) CancelFound(request, search);
+            // A slow member is waited for only briefly, unless its answer is needed.
+            var waited = turn.Now.Since(search.StartTicks);
+            if (HaveAllAnswered(search) || waited >= turn.Settings.ListTimeout
+                || (waited >= turn.Settings.ForwardTimeout && !MayHaveMissedAny(search)))
+                CancelFound(request, search);
         }
     }
 
@@ -82,18 +91,27 @@ internal sealed class ContinuationCanceller(TurnContext turn, CellStore store, R
     private bool HaveAllAnswered(Search search) =>
         turn.Placement.OtherHolders.All(member => search.Answered.Contains(member) || turn.Placement.IsDown(member));
 
-    // Fewer silent members than a bucket has owners can't hide any bucket.
-    private bool HasUnsearchedBucket(Search search)
+    // An acknowledged continuation is on two owners, or on the only one. A member that has shut down gracefully has passed on what it
+    // stored, so it can hide a continuation only if no owner has answered.
+    private bool MayHaveMissedAny(Search search)
     {
         var map = turn.Placement.Map;
-        return turn.Placement.OtherHolders.Count(member => !search.Answered.Contains(member)) >= map.HomeOwners(0).Length
-            && Enumerable.Range(0, Buckets.Count).Any(bucket => !search.Answered.Overlaps(map.HomeOwners(bucket).ToArray()));
+        var copies = Math.Min(2, map.HomeOwners(0).Length);
+        var silent = turn.Placement.OtherHolders.Where(member => !search.Answered.Contains(member)).ToList();
+        if (silent.Count < copies) return false;
+        var lost = silent.FindAll(member => !repairedPeers.HasStoppedInStep(member));
+        if (_lastVerdict is { } last && last.Map == map && last.Silent.SequenceEqual(silent) && last.Lost.SequenceEqual(lost))
+            return last.IsHidden;
+        var isHidden = Enumerable.Range(0, Buckets.Count).Select(bucket => map.HomeOwners(bucket).ToArray())
+            .Any(owners => owners.Count(lost.Contains) >= copies || owners.All(silent.Contains));
+        _lastVerdict = (map, silent, lost, isHidden);
+        return isHidden;
     }
 
     private void CancelFound(long request, Search search)
     {
         _searchByRequest.Remove(request);
-        if (HasUnsearchedBucket(search)) search.Rejection = Unfinished;
+        if (MayHaveMissedAny(search)) search.Rejection = Unfinished;
         search.Pending = search.Found.Count;
         if (search.Pending == 0) search.OnDone([], search.Rejection);
         foreach (var id in search.Found) Send(search, id);

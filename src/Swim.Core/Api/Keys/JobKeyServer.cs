@@ -81,6 +81,11 @@ internal sealed class JobKeyServer(
         return KeyDecision.For(call, state);
     }
 
+    /// <summary>Returns a rejection if this node may have missed the cancellation of a job in the bucket, or null.</summary>
+    public Refused? CheckCanSkip(int bucket) => !plannerRole.LeadsBucket(bucket) ? OwnerRejections.NotPlanner
+        : turn.IsInMinorityOrDemoted ? MinorityAnswers.HolderUnconfirmed
+        : null;
+
     /// <summary>Records that the call was skipped. Returns null if the reply waits until that record is durable.</summary>
     public Reply? Skip(CommandOrigin caller, SubmitCommand submit, WorkflowId holder)
     {

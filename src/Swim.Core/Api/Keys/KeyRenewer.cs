@@ -12,7 +12,7 @@ namespace Swim.Core.Api;
 /// call with the key becomes a repetition of it, until its job is cancelled too. A continuation stays in its parent's bucket, so
 /// it takes the next of a series of places instead. See docs/internals/jobs.md.
 /// </summary>
-internal sealed class KeyRenewer(CellStore store, KeyHistory history, JobKeyServer keys, ArchiveLoader loads)
+internal sealed class KeyRenewer(TurnContext turn, CellStore store, KeyHistory history, JobKeyServer keys, ArchiveLoader loads)
 {
     // Bounds the walk from a job to its replacements, which can form a cycle after a partition.
     private const int HopsMax = 16;
@@ -39,28 +39,28 @@ internal sealed class KeyRenewer(CellStore store, KeyHistory history, JobKeyServ
     public Reply? Serve(CommandOrigin caller, SubmitCommand submit, SubmissionServer submissions)
     {
         if (!JobKeyServer.HasPlainUserKey(submit)) return submissions.Serve(caller, submit);
-        if (submit.Options?.After is null) return submissions.Serve(caller, Resolve(submit));
-        var places = UsesOf(submit).ToList();
-        return places.Count > UsesMax
-            ? UsedTooOften
-            : submissions.Serve(caller, places.Count == 1 ? submit : submit with { Id = submit.Id with { Place = places[^1] } });
+        if (Resolve(submit) is not { } resolved) return UsedTooOften;
+        return (IsSkippedForOpenJob(submit, resolved) ? keys.CheckCanSkip(submit.Bucket) : null) ?? submissions.Serve(caller, resolved);
     }
+
+    /// <summary>Returns true if a cancellation or a renewal that affects the submission has arrived since it was served.</summary>
+    public bool IsOutdated(SubmitCommand served) => JobKeyServer.HasPlainUserKey(served) && !ReferenceEquals(Resolve(served), served);
 
     /// <summary>
     /// Makes the record of a renewal outlive the job that has just finished, however long that was open. If the record is archived, this
-    /// calls <paramref name="onLoaded"/> once it is in memory.
+    /// returns false, and calls <paramref name="onLoaded"/> if it can be loaded now.
     /// </summary>
-    public void Retain(WorkflowCells job, Action onLoaded)
+    public bool TryRetain(WorkflowCells job, Action onLoaded)
     {
         var record = KeyRecord.OfRenewal(job.Submission!.Namespace, job.KeyPlace);
-        if (job.HasKeptMark) return;
+        if (job.HasKeptMark) return true;
         if (loads.MustLoad(record.Place))
         {
             loads.TryLoad([record.Place], 0, isRead =>
             {
                 if (isRead) onLoaded();
             });
-            return;
+            return false;
         }
 
         // A failed entity keeps its key until it is deleted. The record has no effect after that.
@@ -68,9 +68,23 @@ internal sealed class KeyRenewer(CellStore store, KeyHistory history, JobKeyServ
         var retention = isEntity ? KeyHistory.LifetimeMax : job.Definition!.Retention ?? TimeSpan.Zero;
         history.Write(record, job.Call, retention, renewsBefore: job.OfKind(CellKind.Status).Select(static cell => cell.Timestamp)
             .Append(job.Created).Max());
+        return true;
     }
 
-    private SubmitCommand Resolve(SubmitCommand submit)
+    // Returns null if the key of a continuation has been used too often.
+    private SubmitCommand? Resolve(SubmitCommand submit)
+    {
+        if (submit.Options?.After is null) return ResolveJob(submit);
+        if (PlaceOfCurrentUse(submit) is not { } place) return null;
+        return place == submit.Id.Place ? submit : submit with { Id = submit.Id with { Place = place } };
+    }
+
+    // Returns true if the call would store a job, had the key's holder been cancelled without this node's knowledge.
+    private bool IsSkippedForOpenJob(SubmitCommand submit, SubmitCommand resolved) =>
+        HolderAt(submit, resolved.Id.Place) is { } holder && MayBeLaterCall(submit, holder)
+        && store.Find(SuccessionOf(holder).Last()) is { Submission: not null, Phase: WorkflowPhase.Active, IsOpen: true, AwaitsKey: false };
+
+    private SubmitCommand ResolveJob(SubmitCommand submit)
     {
         if (store.Find(submit.Bucket) is not { } bucket) return submit;
         var (call, first) = (submit.Options?.Call ?? default, bucket.HolderOf(submit.KeyPlace, submit.Namespace, submit.Key));
@@ -98,13 +112,16 @@ internal sealed class KeyRenewer(CellStore store, KeyHistory history, JobKeyServ
         return AsCall(submit, call with { UnixUs = Math.Max(call.UnixUs, previous.UnixUs + 1) });
     }
 
-    // Returns true if the job was cancelled before this call was made. A call that is neither new nor has an ID may be a repetition.
-    private bool Renews(SubmitCommand submit, WorkflowId job)
+    // Returns true if the job was cancelled before this call was made.
+    private bool Renews(SubmitCommand submit, WorkflowId job) => CancellationOf(submit, job) is { } cancellation
+        && MayBeLaterCall(submit, job) && (submit.IsNewCall || submit.Options!.Call > cancellation);
+
+    // Returns false for the call that stored the job. A call that is neither new nor has an ID may be a repetition of it.
+    private bool MayBeLaterCall(SubmitCommand submit, WorkflowId job)
     {
-        if (!store.System.Level.IsActive(ClusterVersion.V7) || CancellationOf(submit, job) is not { } cancellation) return false;
+        if (!store.System.Level.IsActive(ClusterVersion.V7)) return false;
         var (call, stored) = (submit.Options?.Call ?? default, store.Find(job)?.Submission?.Options);
-        if (call != default && stored is not null && (call == stored.Call || call.Random == stored.CallBits)) return false;
-        return submit.IsNewCall || call > cancellation;
+        return call == default ? submit.IsNewCall : stored is null || (call != stored.Call && call.Random != stored.CallBits);
     }
 
     // Returns when the job's work was cancelled, or null if it wasn't. A cancellation by key counts from its call, because it may have
@@ -142,14 +159,31 @@ internal sealed class KeyRenewer(CellStore store, KeyHistory history, JobKeyServ
         }
     }
 
-    // Returns the places of the cancelled continuations that this call follows, and then the place of the key's current use.
+    // Returns the place of the continuation that this call doesn't follow, or else the first free place after the cancelled ones.
+    private ulong? PlaceOfCurrentUse(SubmitCommand submit)
+    {
+        ulong? free = null;
+        foreach (var place in UsesOf(submit))
+        {
+            if (HolderAt(submit, place) is not { } holder) free ??= place;
+            else if (Renews(submit, holder)) free = null;
+            else return place;
+        }
+
+        return free;
+    }
+
+    // Returns the places that the continuations with this key and parent may have. One that has expired leaves a gap in the series. That
+    // takes at least the grace period, so the series of a younger parent ends at its first free place.
     private IEnumerable<ulong> UsesOf(SubmitCommand submit)
     {
+        var mayHaveGaps = store.Find(submit.Options!.After!.Value) is not { Submission: not null } parent
+            || turn.Now.WallMs - parent.Created.PhysicalMs >= turn.Settings.Forgetting.Grace.TotalMilliseconds / 2;
         var place = submit.Id.Place;
-        for (var uses = 0; uses <= UsesMax; uses++)
+        for (var uses = 0; uses < UsesMax; uses++)
         {
             yield return place;
-            if (HolderAt(submit, place) is not { } holder || !Renews(submit, holder)) yield break;
+            if (!mayHaveGaps && HolderAt(submit, place) is null) yield break;
             place = Buckets.InSameBucket(place, StableHash.Of(place, 1UL));
         }
     }
@@ -179,7 +213,7 @@ internal sealed class KeyRenewer(CellStore store, KeyHistory history, JobKeyServ
             if (CancellationOf(submit, holder) is not null) yield return KeyRecord.OfCancellation(submit.Namespace, submit.KeyPlace).Place;
         }
 
-        var resolved = Resolve(submit);
+        var resolved = ResolveJob(submit);
         if (ReferenceEquals(resolved, submit)) yield break;
         foreach (var place in history.PlacesFor(resolved).Append(resolved.Id.Place)) yield return place;
     }

@@ -99,7 +99,9 @@ internal sealed class RepairedPeerTracker(TurnContext turn)
         foreach (var peer in returned.Where(HasRepairedWith)) _lastRepairByPeer[peer] = default;
         foreach (var peer in _lastRepairByPeer.Keys.Where(peer => turn.Placement.Find(peer) is null).ToList())
             _lastRepairByPeer.Remove(peer);
-        _outOfStep.RemoveWhere(peer => turn.Placement.Find(peer) is null);
+
+        // The member list keeps those that have left, but they store no work anymore.
+        _outOfStep.RemoveWhere(peer => turn.Placement.Find(peer) is null || turn.Placement.HasLeft(peer));
         _outOfStep.UnionWith(returned.Concat(turn.Placement.OtherHolders.Where(peer => MayHaveWorkedUnseen(peer, previous))));
     }
 

@@ -23,6 +23,13 @@ internal static class MinorityAnswers
         RetryAfter = TimeSpan.FromSeconds(1),
     };
 
+    /// <summary>The reply to a call whose plain key belongs to a job that the other members may have cancelled.</summary>
+    public static readonly Refused HolderUnconfirmed = SkipUnconfirmed with
+    {
+        Message = "This node reaches no majority of the members, so it can't tell whether the job with this key has been cancelled. "
+            + "Repeat the call on another node, or later.",
+    };
+
     extension(TurnContext turn)
     {
         /// <summary>

@@ -116,8 +116,10 @@ internal sealed class Planner(
         if (run.Outcome.IsTerminal()) OnFinished(cells, run);
         var parent = flow.Conclude(cells, run);
 
-        // If this node stops planning before the report's check passes, a later scan must find the workflow again.
-        if (FailureReports.IsPending(cells, run)) DerivedRun.Of(cells).RequestReview();
+        // A later scan must find the workflow again if this node stops planning before the report's check passes, or can't read the key's
+        // record now.
+        var isKeyPending = run.Outcome.IsTerminal() && !jobKeys.TryRetainKey(cells);
+        if (isKeyPending || FailureReports.IsPending(cells, run)) DerivedRun.Of(cells).RequestReview();
         if (parent is not null) Advance(parent);
     }
 

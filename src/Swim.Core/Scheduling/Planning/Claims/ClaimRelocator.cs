@@ -81,12 +81,15 @@ internal sealed class ClaimRelocator(TurnContext turn, CellStore store, RunWrite
         if (turn.Now.Ticks < claim.NextKeyNoticeTicks) return;
         claim.NextKeyNoticeTicks = turn.Now.After(WorkerTiming.PingPeriod / 2);
         // A cancelled job counts as holding its key even if no other job has that key yet, because one may be enqueued at any time.
-        var holdsJobKey = cells.Root is { Submission: not null } root
-            && (root is { HasReusableKey: true, Phase: not WorkflowPhase.Active } || root.OthersWithKey().Count > 0);
+        var holdsJobKey = cells.Root is { Submission: not null } root && (HasFreedKey(root) || root.OthersWithKey().Count > 0);
         var isAwaited = cells.ParentStep?.WaitsForStop == true;
         if (isAwaited || holdsJobKey || limits.HoldsConcurrencyKey(new TaskRef(cells.Id, attempt.Task)))
             turn.Send(claim.Executor, new AttemptHasKey(attempt) { AcceptsLateSuccess = isAwaited });
     }
+
+    private bool HasFreedKey(WorkflowCells root) => root.Phase != WorkflowPhase.Active && (root.HasReusableKey
+        || (root.Cause is StopCause.Cancelled or StopCause.KeepEffects && store.System.Level.IsActive(ClusterVersion.V7)
+            && GeneratedKeyPrefixes.IsUserKey(root.Submission!.Key, root.IsKeyGuarded)));
 
     private void Move(WorkflowCells cells, AttemptId attempt, TaskStatus status, NodeId executor, ulong epoch)
     {

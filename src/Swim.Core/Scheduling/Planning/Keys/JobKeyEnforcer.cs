@@ -13,9 +13,10 @@ namespace Swim.Core.Scheduling;
 internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQueue replans)
 {
     /// <summary>
-    /// Keeps a renewed key taken after its job has finished. If that needs a read from the archive, it calls the second argument afterward.
+    /// Keeps a renewed key taken after its job has finished. If that needs a read from the archive, it returns false, and calls the second
+    /// argument after the read.
     /// </summary>
-    public Action<WorkflowCells, Action>? RetainRenewedKey { get; set; }
+    public Func<WorkflowCells, Action, bool>? RetainRenewedKey { get; set; }
 
     /// <summary>
     /// Applies the key rules after a cell with this ID has changed. The ID can belong to a workflow or to a key's cancellation record
@@ -47,13 +48,15 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
     public void OnFinished(WorkflowCells cells)
     {
         if (cells.OwningBucket!.ReusableKeys is null) return;
-        if (cells is { HasReusableKey: true, Submission.Options.Policy: KeyPolicy.Renewed }) OnRenewedJobFinished(cells);
         foreach (var other in cells.OthersWithKey().Where(IsActive))
         {
             other.Run!.TouchAll();
             replans.AddNow(other.Id);
         }
     }
+
+    /// <summary>Keeps the key of a finished workflow taken while the workflow is retained. Returns false if it can't yet.</summary>
+    public bool TryRetainKey(WorkflowCells cells) => !cells.HasRenewedKey || TryRetainRenewedKey(cells);
 
     /// <summary>
     /// Records that a call was skipped or superseded in favor of this workflow, so that cancellations older than the call don't affect it.
@@ -119,7 +122,7 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
         return job.HasStarted ? job.AwaitsRetry && replaces : !later.HasStarted && (replaces || !job.HasCommittedEntry);
     }
 
-    private void OnRenewedJobFinished(WorkflowCells job) => RetainRenewedKey!(job, () => replans.AddNow(job.Id));
+    private bool TryRetainRenewedKey(WorkflowCells job) => RetainRenewedKey!(job, () => replans.AddNow(job.Id));
 
     private void Enforce(Bucket bucket, string @namespace, ulong keyPlace, WorkflowCells? newcomer)
     {

@@ -81,6 +81,9 @@ internal static class KeyedJobs
             }
         }
 
+        /// <summary>True if the workflow has taken a plain key after a cancellation (see <c>KeyRenewer</c>).</summary>
+        public bool HasRenewedKey => cells is { HasReusableKey: true, Submission.Options.Policy: KeyPolicy.Renewed };
+
         private CallId SkippedCall =>
             cells.Find(CellKind.SkippedCall, default) is { } cell ? CellPayloads.Read(cell, CallId.Read) : default;
 
