@@ -27,7 +27,7 @@ internal sealed record DurabilityWait(CommandOrigin Caller, WorkflowId Id, LastW
     {
         Operated done => done with { Acked = level },
         ScheduleShown shown => shown with { Acked = level },
-        Submitted triggered => triggered,
+        Submitted or CancelAccepted => PreparedReply,
         Refused keyTaken => keyTaken with { IsKeyUnconfirmed = level < Level },
         _ => new Submitted(Id, level, Existing) { IsKeyUnconfirmed = IsKeyUnconfirmed },
     };

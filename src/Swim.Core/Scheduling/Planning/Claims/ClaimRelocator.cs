@@ -87,9 +87,8 @@ internal sealed class ClaimRelocator(TurnContext turn, CellStore store, RunWrite
             turn.Send(claim.Executor, new AttemptHasKey(attempt) { AcceptsLateSuccess = isAwaited });
     }
 
-    private bool HasFreedKey(WorkflowCells root) => root.Phase != WorkflowPhase.Active && (root.HasReusableKey
-        || (root.Cause is StopCause.Cancelled or StopCause.KeepEffects && store.System.Level.IsActive(ClusterVersion.V7)
-            && GeneratedKeyPrefixes.IsUserKey(root.Submission!.Key, root.IsKeyGuarded)));
+    private bool HasFreedKey(WorkflowCells root) => root is { HasReusableKey: true, Phase: not WorkflowPhase.Active }
+        || (root.HasFreedPlainKey && store.System.Level.IsActive(ClusterVersion.V7));
 
     private void Move(WorkflowCells cells, AttemptId attempt, TaskStatus status, NodeId executor, ulong epoch)
     {

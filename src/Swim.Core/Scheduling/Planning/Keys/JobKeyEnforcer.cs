@@ -122,6 +122,7 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
         return job.HasStarted ? job.AwaitsRetry && replaces : !later.HasStarted && (replaces || !job.HasCommittedEntry);
     }
 
+    // This is a method of its own, so that other jobs don't allocate the closure.
     private bool TryRetainRenewedKey(WorkflowCells job) => RetainRenewedKey!(job, () => replans.AddNow(job.Id));
 
     private void Enforce(Bucket bucket, string @namespace, ulong keyPlace, WorkflowCells? newcomer)

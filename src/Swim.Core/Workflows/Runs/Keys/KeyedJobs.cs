@@ -84,6 +84,11 @@ internal static class KeyedJobs
         /// <summary>True if the workflow has taken a plain key after a cancellation (see <c>KeyRenewer</c>).</summary>
         public bool HasRenewedKey => cells is { HasReusableKey: true, Submission.Options.Policy: KeyPolicy.Renewed };
 
+        /// <summary>True if the workflow has a user's plain key and was cancelled, which frees that key from level 7.</summary>
+        public bool HasFreedPlainKey =>
+            cells is { Phase: not WorkflowPhase.Active, Cause: StopCause.Cancelled or StopCause.KeepEffects, Submission: { } submission }
+            && (cells.HasReusableKey ? cells.HasRenewedKey : GeneratedKeyPrefixes.IsUserKey(submission.Key, cells.IsKeyGuarded));
+
         private CallId SkippedCall =>
             cells.Find(CellKind.SkippedCall, default) is { } cell ? CellPayloads.Read(cell, CallId.Read) : default;
 
