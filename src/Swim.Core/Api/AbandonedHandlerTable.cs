@@ -36,9 +36,12 @@ internal sealed class AbandonedHandlerTable(TurnContext turn, CellStore store)
         }
     }
 
-    /// <summary>Returns a rejection if the retry would run a task again whose handler is still running.</summary>
+    /// <summary>Selects the tasks to retry. Returns a rejection if there are none, or if the handler of one is still running.</summary>
     public Refused? Validate(WorkflowCells target, RetrySelection selection)
     {
+        if (selection.Select() is { } rejection)
+            return rejection.Code == "NOTHING_TO_RETRY" && IsStopping(target) ? StillRunning : rejection;
+
         // Hangfire requeues a job that is processing without waiting for it.
         if (target.Root!.Submission!.Key.StartsWith(GeneratedKeyPrefixes.HangfireJob, StringComparison.Ordinal)) return null;
         return _expiryByAttempt.Keys.Any(IsRepeated) ? StillRunning : null;
@@ -47,4 +50,7 @@ internal sealed class AbandonedHandlerTable(TurnContext turn, CellStore store)
         bool IsRepeated(AttemptId attempt) => store.Find(attempt.Workflow)?.RootId == target.RootId && (target.Method is not null
             || selection.Tasks.Any(task => task.Cells.Id == attempt.Workflow && task.Task == attempt.Task));
     }
+
+    private static bool IsStopping(WorkflowCells target) => target is { Phase: WorkflowPhase.Cancelling, Run: { } run }
+        && run.CountOf(TaskState.Claimed) + run.CountOf(TaskState.Running) > 0;
 }

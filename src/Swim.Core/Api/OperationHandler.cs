@@ -60,7 +60,7 @@ internal sealed class OperationHandler(
         if (undos.Count == 0 && cells.MethodRoot is not null && MethodRetry.Validate(cells, command) is { } notRetryable)
             return notRetryable;
         // Failed compensations are retried first, and alone, because the rest of the workflow waits for them.
-        var invalid = undos.Count > 0 ? null : selection.Select() ?? abandoned.Validate(cells, selection);
+        var invalid = undos.Count > 0 ? null : abandoned.Validate(cells, selection);
         if ((invalid ?? CheckMayStart(command)) is { } rejection) return rejection;
         var tasks = selection.Tasks.Where(static task => !task.KeepsChild).ToList();
         var steps = undos.Count == 0 && cells.Method is not null ? MethodRetry.ChildrenToReopen(cells).ToList() : [];

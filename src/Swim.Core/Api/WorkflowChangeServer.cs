@@ -13,7 +13,7 @@ namespace Swim.Core.Api;
 /// continued as. Such runs form a chain. Where a <c>Reply</c> is null, the reply is sent later.
 /// </summary>
 internal sealed class WorkflowChangeServer(
-    TurnContext turn, CellStore store, RunWriter writes, WorkflowFinder finder, DurabilityWaitTable waits, PlanningWorklist plans,
+    TurnContext turn, RunWriter writes, WorkflowFinder finder, DurabilityWaitTable waits, PlanningWorklist plans,
     PlannerRole plannerRole, QuorumChanges quorum, KeyHistory keyHistory, RunRedirector redirector, HeldDecisions holds,
     AbsenceTracker absences, AbandonedHandlerTable abandoned)
 {
@@ -35,8 +35,8 @@ internal sealed class WorkflowChangeServer(
 
             if (MayRunElsewhere(cells)) return MinorityAnswers.CancellationUnconfirmed;
 
-            // If a crash hid the cancellation from the next planner, that would skip the next call with the key.
-            if (run is null && cells.HasFreedPlainKey && store.System.Level.IsActive(ClusterVersion.V7))
+            // If a crash hid the cancellation from the next planner, it would run the job, and skip the next call with its key.
+            if (run is null && cells is { Lineage: null, Phase: not WorkflowPhase.Active })
                 return waits.Add(waits.CreateWait(caller, cells) with { PreparedReply = new CancelAccepted(cells.Run!.Outcome) });
 
             // The confirmation may reveal that the method had already decided to continue.

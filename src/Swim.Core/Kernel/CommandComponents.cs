@@ -43,7 +43,7 @@ internal sealed class CommandComponents
         var redirector = new RunRedirector(turn, store, _parked);
         _abandoned = new AbandonedHandlerTable(turn, store);
         Changes = new WorkflowChangeServer(
-            turn, store, writes, Finder, _durabilityWaits, components.DuePlans, components.PlannerRole, quorum, keyHistory,
+            turn, writes, Finder, _durabilityWaits, components.DuePlans, components.PlannerRole, quorum, keyHistory,
             redirector, components.Planner.Holds, components.Planner.Keys.Absences, _abandoned);
         Signals = new SignalServer(turn, store, writes, Finder, _durabilityWaits, quorum, replicator.Acks, _parked, redirector);
         _continuations = new ContinuationCanceller(turn, store, replicator.Readiness, replicator.RepairedPeers, Relay);

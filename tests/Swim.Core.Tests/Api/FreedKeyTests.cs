@@ -81,6 +81,22 @@ public sealed class FreedKeyTests
     }
 
     [Fact]
+    public void A_cancellation_by_ID_is_on_another_owner_when_it_is_acknowledged()
+    {
+        var job = Submit(new SubmissionOptions());
+        var planner = Owners[0];
+        _cluster.RunFor(1_000);
+
+        Assert.IsType<CancelAccepted>(_cluster.Ask(planner, new CancelCommand("default", job.Id)));
+        var survivor = Owners[1];
+        _cluster.Kill(planner);
+        _cluster.RunFor(30_000);
+
+        var shown = Assert.IsType<Shown>(_cluster.Ask(survivor, new GetCommand("default", job.Id, TimeSpan.Zero)));
+        Assert.Equal(WorkflowState.Cancelled, shown.View.State);
+    }
+
+    [Fact]
     public void A_minority_skips_no_later_call_for_an_open_job_but_answers_a_repetition()
     {
         RaiseLevel();

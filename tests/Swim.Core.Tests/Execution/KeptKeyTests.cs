@@ -68,6 +68,27 @@ public sealed class KeptKeyTests
     }
 
     [Fact]
+    public void A_cancelled_run_of_a_schedule_stays_open_and_rejects_a_retry_until_its_handler_has_returned()
+    {
+        const string Key = "schedule/report/2030-01-01T00:00:00Z";
+        _node.Connect();
+        var plain = _node.Submission();
+        var run = plain with { Key = Key, Id = plain.Id with { Place = WorkflowId.PlaceOf("default", Key) } };
+        _node.Ask(run);
+        _node.Pass(1_000);
+        var first = _node.Assigned.Dequeue();
+        _node.Ask(new CancelCommand("default", run.Id));
+        _node.Pass(60_000);
+        Assert.NotEqual(TaskState.Cancelled, TaskOf(first).State);
+        Assert.Equal("STILL_RUNNING", Assert.IsType<Refused>(_node.Ask(new RetryCommand("default", run.Id))).Code);
+
+        _node.End(first, hasFailed: true);
+        _node.Pass(500);
+
+        Assert.Equal(TaskState.Cancelled, TaskOf(first).State);
+    }
+
+    [Fact]
     public void A_handler_that_never_returns_keeps_its_key_for_ten_minutes_also_over_a_new_connection()
     {
         var first = Begin(Keyed);

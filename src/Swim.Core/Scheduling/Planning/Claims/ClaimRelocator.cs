@@ -81,7 +81,9 @@ internal sealed class ClaimRelocator(TurnContext turn, CellStore store, RunWrite
         if (turn.Now.Ticks < claim.NextKeyNoticeTicks) return;
         claim.NextKeyNoticeTicks = turn.Now.After(WorkerTiming.PingPeriod / 2);
         // A cancelled job counts as holding its key even if no other job has that key yet, because one may be enqueued at any time.
-        var holdsJobKey = cells.Root is { Submission: not null } root && (HasFreedKey(root) || root.OthersWithKey().Count > 0);
+        // The same holds for a run of a schedule, whose next occurrence must not overlap with it.
+        var holdsJobKey = cells.Root is { Submission.Key: { } key } root
+            && (HasFreedKey(root) || Timetables.IsRunKey(key) || root.OthersWithKey().Count > 0);
         var isAwaited = cells.ParentStep?.WaitsForStop == true;
         if (isAwaited || holdsJobKey || limits.HoldsConcurrencyKey(new TaskRef(cells.Id, attempt.Task)))
             turn.Send(claim.Executor, new AttemptHasKey(attempt) { AcceptsLateSuccess = isAwaited });
