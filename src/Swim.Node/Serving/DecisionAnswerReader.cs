@@ -93,7 +93,8 @@ internal sealed class DecisionAnswerReader(WorkflowCompiler compiler, StepDocume
                 Name = Clip(message.Name),
                 KeepsEffects = message is { Kind: Kind.Reply, KeepEffects: true },
             },
-            Kind.Cancel or Kind.Cancelled or Kind.Unused => command,
+            Kind.Unused => command with { KeepsEffects = message.KeepEffects },
+            Kind.Cancel or Kind.Cancelled => command,
             _ => throw ApiErrors.Invalid($"This node does not know the kind {(int)message.Kind}: upgrade the nodes before the workers."),
         };
     }

@@ -54,6 +54,67 @@ public sealed class RaceLoserTests
         Assert.Equal(["book a"], cluster.Effects().Done);
     }
 
+    [Theory, InlineData("nothing", "cancel b", 0), InlineData("await", "", 0), InlineData("status", "", 1)]
+    [InlineData("hold", "cancel b", 1), InlineData("hold and cancel", "", 1), InlineData("hold and await", "", 0)]
+    public async Task A_loser_within_an_async_method_is_compensated_if_it_is_unused_and_reported_if_it_may_be(
+        string use, string undone, int strays)
+    {
+        await using var cluster = MethodCluster.Start();
+        var run = await cluster.RunAsync(
+            async wf =>
+            {
+                using var losing = new CancellationTokenSource();
+                var loser = BookLateAsync();
+                await Task.WhenAny(BookAsync(wf, "a"), loser);
+                if (use == "hold and cancel")
+                {
+                    await wf.DelayAsync(FromSeconds(5));
+                    losing.Cancel();
+                }
+
+                await wf.DelayAsync(FromMinutes(1));
+                if (use.EndsWith("await", StringComparison.Ordinal)) await loser;
+                if (use == "status") wf.SetStatus(loser.IsCompletedSuccessfully);
+
+                async Task BookLateAsync()
+                {
+                    if (use.StartsWith("hold", StringComparison.Ordinal)) await BookAsync(wf, "hold");
+                    await wf.DelayAsync(FromSeconds(10), cancel: losing.Token);
+                    await BookAsync(wf, "b");
+                }
+            },
+            name: $"method {use}");
+
+        await cluster.AdvanceAsync(FromMinutes(5));
+
+        var status = await run.StatusAsync();
+        Assert.Equal(WorkflowState.Succeeded, status.State);
+        Assert.Equal(undone, string.Concat(cluster.Effects().Done.Where(static done => done.StartsWith('c'))));
+        Assert.Equal(strays, status.Rollback?.Owed ?? 0);
+    }
+
+    [Theory, InlineData("status"), InlineData("successor")]
+    public async Task A_loser_is_kept_if_the_method_passes_on_its_success(string use)
+    {
+        await using var cluster = MethodCluster.Start();
+        var (withLoser, withoutLoser) = (Scripted.Child(static _ => Task.CompletedTask), Scripted.Child(static _ => Task.CompletedTask));
+        await cluster.RunAsync(
+            async wf =>
+            {
+                var bookings = new[] { BookAsync(wf, "a"), BookAsync(wf, "b") };
+                await Task.WhenAny(bookings);
+                await wf.DelayAsync(FromMinutes(1));
+                var next = Array.TrueForAll(bookings, static booking => booking.IsCompletedSuccessfully) ? withLoser : withoutLoser;
+                if (use == "status") wf.SetStatus(next);
+                else wf.ContinueAs((Scripted s) => s.RunAsync(next));
+            },
+            name: $"passes on {use}");
+
+        await cluster.AdvanceAsync(FromMinutes(5));
+
+        Assert.Equal(["book a", "book b"], cluster.Effects().Done.Order());
+    }
+
     private static Task BookAsync(WorkflowContext wf, string hotel)
     {
         var (book, cancel) = ($"book {hotel}", $"cancel {hotel}");

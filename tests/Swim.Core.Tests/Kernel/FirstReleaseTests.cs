@@ -28,7 +28,7 @@ public sealed class FirstReleaseTests
         "Schedule", "ScheduleProgress", "Backfill", "NamespaceLimits", "RunZone", "TriggeredRun", "LastRun", "Votes", "ClusterPaused",
         "ClusterOrigin", "ClustersJoined", "SkippedCall", "AwaitedParent", "Released", "FailureReported", "CommitMarker", "Term", "JournalEntry",
         "ForcedCancel", "ChildForked", "PoolPaused", "Successor", "LevelCountdown", "ClaimProposal", "KeyHeld", "SuccessConfirmed",
-        "Delivery", "RecentEventIds", "DroppedAttempts", "Kept", "HandlerMarks", "RaceWinner", "SignalReported"];
+        "Delivery", "RecentEventIds", "DroppedAttempts", "Kept", "HandlerMarks", "RaceWinner", "SignalReported", "StrayEffect"];
 
     public static TheoryData<string> Kinds => [.. Then.Select(static sample => sample.Key)];
 

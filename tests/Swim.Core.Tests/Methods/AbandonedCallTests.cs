@@ -1,6 +1,7 @@
 using System.Text;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Xunit;
 using static Swim.Core.Tests.Methods.HandRun;
 
@@ -73,6 +74,33 @@ public sealed class AbandonedCallTests
 
         Assert.Null(run.TryTake("undo"));
         Assert.Equal(WorkflowState.Running, run.View.State);
+    }
+
+    [Theory, InlineData("TIMEOUT", true), InlineData("", true), InlineData("DECLINED", false)]
+    public void A_successful_run_is_kept_for_a_step_that_never_answered_until_that_is_waived(string code, bool isUnknown)
+    {
+        var brief = new ForgettingOptions
+        {
+            Retention = TimeSpan.FromSeconds(10),
+            Grace = TimeSpan.FromSeconds(2),
+            HintTtl = TimeSpan.FromSeconds(1),
+        };
+        var run = new HandRun(forgetting: brief, raisesLevel: true) { Isolates = true };
+        run.Decide(Call(1, hasUndo: true), Wait(2, deadlineMs: run.Cluster.NowMs + 1_000));
+        var charge = run.Take("step");
+        if (code.Length > 0) run.Fail(charge, code);
+        run.Decide(Return());
+        run.Cluster.RunFor(70_000);
+
+        if (isUnknown)
+        {
+            Assert.Equal(WorkflowState.Succeeded, run.View.State);
+            Assert.Equal(EffectStanding.Unknown, Assert.Single(run.View.Facts!.Rollback!.Effects).Standing);
+            Assert.IsType<Operated>(run.Cluster.Ask(1, new WaiveCommand("default", run.Id, "")));
+            run.Cluster.RunFor(20_000);
+        }
+
+        Assert.IsType<Refused>(run.Cluster.Ask(1, new GetCommand("default", run.Id, TimeSpan.Zero)));
     }
 
     // Starts two calls with compensations, and lets the first succeed with 5.

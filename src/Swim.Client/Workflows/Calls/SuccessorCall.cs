@@ -28,8 +28,8 @@ internal sealed record SuccessorCall(LambdaExpression Lambda, SourceLine Source)
             throw new ArgumentException($"{name} is a handler. ContinueAs needs a method that is marked with [SwimWorkflow].");
         run.Marks.Add(next.Marks);
         var arguments = JobArguments.Of(next, call.Values, environment.Shapes.Json, StepDocument.ExtraMember);
-        // A replay doesn't use the arguments, and a stored decision is final whatever it has lost.
-        if (!run.Steps.Draft.IsReplay)
+        // Only a trial replay uses the arguments, and a stored decision is final whatever it has lost.
+        if (!run.Steps.Draft.IsReplay || run.Steps.Losers.OnTrial is not null)
             run.Scheduler.RunOutside(() => arguments = new StateCarrier(environment.Shapes, next, call.Values).Complete(arguments));
         var task = new JsonObject { ["id"] = JobDocument.TaskId, ["tool"] = name, ["arguments"] = arguments.References }
             .With("replay", true);

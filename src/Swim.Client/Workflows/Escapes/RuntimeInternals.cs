@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 
 namespace Swim.Client.Workflows.Escapes;
 
@@ -10,6 +11,7 @@ internal static class RuntimeInternals
 {
     private const BindingFlags AnyMember = RuntimeMembers.AnyMember;
     private const int LinksMax = 10_000;
+    private const int AwaitersMax = 32;
 
     private static readonly Type? TimerQueue = Type.GetType("System.Threading.TimerQueue");
     private static readonly string[] TimerLists = ["_shortTimers", "_longTimers"];
@@ -90,6 +92,28 @@ internal static class RuntimeInternals
 
     public static bool HasContinuations(Task task) => Read(task, "m_continuationObject", typeof(Task)) is { } next
         && (next is not List<object?> continuations || continuations.Exists(static continuation => continuation is not null));
+
+    /// <summary>Returns an unfinished task, the task that awaits or combines it, and so on, as long as there is exactly one.</summary>
+    public static List<Task> WithAwaiters(Task task)
+    {
+        List<Task> chain = [task];
+        while (chain.Count < AwaitersMax && AwaiterOf(chain[^1]) is { } next) chain.Add(next);
+        return chain;
+    }
+
+    public static bool IsAsyncMethod(Task task) => task.GetType().DeclaringType?.Name == typeof(AsyncTaskMethodBuilder<>).Name;
+
+    private static Task? AwaiterOf(Task task)
+    {
+        var next = Read(task, "m_continuationObject", typeof(Task));
+        if (next is List<object?> all) next = all.FindAll(static continuation => continuation is not null) is [var only] ? only : null;
+        if (next is null or Task) return next as Task;
+
+        // An await continues with a delegate that is bound to its method's task. Tracing wraps that delegate in another.
+        var target = (next as Action ?? Read(next, "m_action") as Action)?.Target;
+        while (target is not Task && Read(target, "_continuation") is Action wrapped) target = wrapped.Target;
+        return target as Task;
+    }
 
     // The runtime's own callbacks cancel their state. Any other callback could do anything, and yields null.
     private static IEnumerable<object?> CallbackTargetsOf(CancellationTokenSource source, bool isLinked)

@@ -27,6 +27,7 @@ internal sealed class RuntimeMembers(Func<string, Type?> findType)
         (TimerCheck, $"{TokenSourceType}+Registrations", ["Callbacks"]),
         (TimerCheck, $"{TokenSourceType}+CallbackNode", ["Next", "Callback", "CallbackState"]),
         (AwaitCheck, TaskType, ["m_continuationObject"]),
+        (AwaitCheck, "System.Threading.Tasks.AwaitTaskContinuation", ["m_action"]),
         (ExceptionCheck, TaskType, ["m_contingentProperties"]),
         (ExceptionCheck, $"{TaskType}+ContingentProperties", ["m_exceptionsHolder"]),
         (ExceptionCheck, "System.Threading.Tasks.TaskExceptionHolder", ["m_isHandled"]),

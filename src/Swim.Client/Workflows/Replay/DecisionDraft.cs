@@ -35,6 +35,9 @@ internal sealed class DecisionDraft(bool isReplay)
 
     public string? StatusJson { get; set; }
 
+    /// <summary>Gets a hash of the replies of a replayed decision.</summary>
+    public int ReplyHash { get; private set; }
+
     /// <summary>Gets or sets whether the decision depends on the times of its inputs, so that the journal must keep them.</summary>
     public bool UsedInputTimes { get; set; }
 
@@ -97,7 +100,12 @@ internal sealed class DecisionDraft(bool isReplay)
     /// <summary>Adds a reply to the request that a wait has received, with the JSON or the error of <paramref name="outcome"/>.</summary>
     public void Reply(Step wait, DecisionCommand outcome)
     {
-        if (isReplay) return;
+        if (isReplay)
+        {
+            ReplyHash = HashCode.Combine(ReplyHash, outcome.Json, outcome.Code);
+            return;
+        }
+
         var reply = new DecisionCommand(outcome) { Kind = Kind.Reply, Step = wait.Number, Source = wait.Source.ToString() };
 
         // Nobody waits for the error of a signal, so the name asks the node for a dead letter.

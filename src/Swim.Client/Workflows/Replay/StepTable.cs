@@ -155,6 +155,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         if (!scheduler.CheckCaller() || !_open.Contains(step)) return;
         Close(step);
         Draft.Cancel(step);
+        Losers.OnEnding(step, isSuccess: false);
         step.Cancel(cause);
     }
 
@@ -203,8 +204,10 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         Close(step);
         step.EventId = input.EventId;
         scheduler.LastSeen = step.Source;
+        var hasTimedOut = input.Kind == InputKind.Due && step.IsWaitForEvent;
+        if (hasTimedOut || input.Kind == InputKind.Failed) Losers.OnEnding(step, isSuccess: false);
         if (input.Kind == InputKind.Failed) step.Fail(input.Code, input.Message);
-        else if (input.Kind == InputKind.Due && step.IsWaitForEvent) step.Fail(SwimErrorCodes.Timeout, $"No '{step.Name}' came in time.");
+        else if (hasTimedOut) step.Fail(SwimErrorCodes.Timeout, $"No '{step.Name}' came in time.");
         else if (!Losers.TryWithhold(step)) Succeed(step, input);
     }
 

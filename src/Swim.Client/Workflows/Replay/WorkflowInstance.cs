@@ -141,6 +141,7 @@ internal sealed class WorkflowInstance
         var draft = Apply(stored.TimeUnixMs, stored.Inputs, stored, rejected: null);
         if (Scheduler.BlockReason is null && DecisionMatcher.Bind(draft, stored) is { } difference)
             Scheduler.Block(BlockReason.Mismatch(difference, Method.Origin, Math.Max(Method.Version, stored.Version) + 1L));
+        Steps.Losers.OnReplayed(draft);
         ChangedDelay ??= DecisionMatcher.FindChangedDelay(draft, stored);
         Commit(stored.Id, stored.CalculateSize());
     }

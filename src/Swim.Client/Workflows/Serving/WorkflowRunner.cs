@@ -18,9 +18,6 @@ internal delegate Task<JournalPage> JournalReader(ReadJournal read);
 /// </summary>
 internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory loggers, IMeterFactory meters)
 {
-    // Each trial replays the whole journal. A loop over `Task.WhenAny` would otherwise need one for each of its calls.
-    private const int LoserTrialsMax = 8;
-
     private static readonly TimeSpan PageTimeout = TimeSpan.FromSeconds(30);
 
     private readonly WorkflowEnvironment _environment = new(handlers, loggers);
@@ -244,29 +241,24 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
         return await ReplayAsync(replayed, [AsStored(task.Decide, answer)]).ConfigureAwait(false);
     }
 
-    // Adds the commands that have the unused losers of races compensated (see RaceLosers). Returns false if the journal can't be read now.
+    // Adds the commands that have the unused losers of races compensated or reported. Returns false if the journal can't be read now.
     private async Task<bool> TryAddUnusedAsync(
         WorkflowInstance finished, Assignment task, DecisionAnswer answer, JournalReader journal, CancellationToken stop)
     {
         if (!task.Decide.MayIsolate || answer.Commands is not [.., { Kind: Kind.Return }]) return true;
-        var candidates = new Queue<SortedSet<int>>([finished.Steps.Losers.Succeeded]);
-        var unused = new SortedSet<int>();
-        for (var trials = 0; trials < LoserTrialsMax && candidates.TryDequeue(out var losers) && losers.Count > 0; trials++)
+        if (finished.Steps.Losers.FindBranches() is not [_, ..] branches) return true;
+        if (await new LoserTrials(ReplayWithoutAsync).FindUnusedAsync(branches).ConfigureAwait(false) is not { } unused) return false;
+        var at = answer.Commands.Count - (answer.Commands is [.., { Kind: Kind.Continue }, _] ? 2 : 1);
+        foreach (var command in unused) answer.Commands.Insert(at++, command);
+        return true;
+
+        async Task<WorkflowInstance?> ReplayWithoutAsync(IReadOnlySet<int> steps)
         {
             var trial = NewInstance(task, [.. finished.Versions.Assumed]);
-            trial.Steps.Losers.OnTrial = new HashSet<int>([.. unused, .. losers]);
-            if (await ReplayMissingAsync(trial, task, journal, stop).ConfigureAwait(false) != trial) return false;
-            var difference = await ReplayAsync(trial, [AsStored(task.Decide, answer)]).ConfigureAwait(false);
-            var rest = new SortedSet<int>(losers.Except(trial.Steps.Losers.Awaited));
-
-            // A method that only checks the status of a task behaves differently without waiting for it, so each half is tried alone.
-            if (rest.Count > 0 && rest.Count < losers.Count) candidates.Enqueue(rest);
-            else if (difference is null) unused.UnionWith(rest);
-            else if (rest.Count > 1) rest.Chunk((rest.Count + 1) / 2).ToList().ForEach(half => candidates.Enqueue([.. half]));
+            trial.Steps.Losers.OnTrial = steps;
+            if (await ReplayMissingAsync(trial, task, journal, stop).ConfigureAwait(false) != trial) return null;
+            await ReplayAsync(trial, [AsStored(task.Decide, answer)]).ConfigureAwait(false);
+            return trial;
         }
-
-        var at = answer.Commands.Count - (answer.Commands is [.., { Kind: Kind.Continue }, _] ? 2 : 1);
-        foreach (var step in unused) answer.Commands.Insert(at++, new DecisionCommand { Kind = Kind.Unused, Step = step });
-        return true;
     }
 }

@@ -350,6 +350,12 @@ internal enum CellKind : byte
     /// A set element of a workflow method's run that records that a failed signal has its dead letter. The subkey is the wait's step.
     /// </summary>
     SignalReported = 0xA7,
+
+    /// <summary>
+    /// A set element of a top-level workflow that marks an effect which a merge has left for an operator. The subkey is (saga, key of the
+    /// effect, <c>StrayReason</c>).
+    /// </summary>
+    StrayEffect = 0xB2,
 }
 
 /// <summary>Specifies how two values of the same cell are merged.</summary>

@@ -125,7 +125,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
     /// wait, a loop or a retry, or a failure may still have to be reported.
     /// </summary>
     public bool NeedsReview => !_isReviewed && (cells.EventCount > 0 || cells.HasRetries || cells.HasSagaVerdicts
-        || RaceJudge.HasRaces(cells) || Summary?.HasStrayEffects == true
+        || RaceResolver.HasRaces(cells) || Summary?.HasStrayEffects == true || (Summary?.HasUndos == true && cells.IsStoppedAfterSuccess)
         || (State is { } run && ((cells.Lineage is not null && (!MergeReports.HasNoConflicts(cells) || Forks.IsUnreported(cells)))
                 || MayHaveLostRound(run)
             || FailureReports.IsPending(cells, run))));

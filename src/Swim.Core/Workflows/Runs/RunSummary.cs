@@ -44,7 +44,7 @@ internal sealed record RunSummary(
     /// <summary>True for a top-level workflow that uses compensations (undos).</summary>
     public bool HasUndos { get; private init; }
 
-    /// <summary>True if a workflow method has succeeded, and a step that it had abandoned has taken effect anyway.</summary>
+    /// <summary>True if the workflow has succeeded, and has an effect that an operator must settle.</summary>
     public bool HasStrayEffects => Outcome == WorkflowState.Succeeded && Facts?.Rollback?.Owed > 0;
 
     /// <summary>

@@ -55,8 +55,8 @@ internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChe
     private static bool? HasSucceeded(Payment payment, WorkflowCells root)
     {
         var saga = root.Tree().FirstOrDefault(cells => (cells.Lineage?.Saga ?? 0) == payment.Saga);
-        return saga is null
-            ? null : saga.Phase != WorkflowPhase.RollingBack && Owners.StateOf(saga).Rules.Main is { Failed: 0, NotNeeded: 0 };
+        return saga is null ? null : saga.Phase != WorkflowPhase.RollingBack && Owners.StateOf(saga).Rules.Main is { Failed: 0 } main
+            && (main.NotNeeded == 0 || saga.IsStoppedAfterSuccess);
     }
 
     // True if each attempt was in an element that has never won its race, although another has.
@@ -73,6 +73,14 @@ internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChe
         return false;
     });
 
+    // True if one side of a partition has skipped the charge, and the merge has stopped a task that follows it.
+    private static bool IsKnownOfStoppedBranch(Payment payment, WorkflowCells root) => payment.Attempts.Exists(attempt =>
+        root.FindRelative(attempt.Workflow) is { IsStoppedAfterSuccess: true } cells && cells.WinnerOf(attempt.Task) is not null
+        && cells.OfTask(CellKind.ConditionFalse, attempt.Task).Any()
+        && root.Effects!.Find(new EffectId(payment.Saga, payment.Key)) is { HasSucceeded: true, IsWaived: false }
+        && cells.Definition!.Tasks.Any(task =>
+            task.DependsOn.Contains(attempt.Task) && cells.StatusOf(task.Index)?.Detail.Failure.Code == FlowCodes.NotNeeded));
+
     private string? Judge(Payment payment, WorkflowCells root, WorkflowView view)
     {
         var hasSucceeded = HasSucceeded(payment, root);
@@ -84,12 +92,16 @@ internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChe
         if (hasSucceeded != false && (isKnown || shown is not null) && HasLost(payment, root)) hasSucceeded = false;
         if (payment.Refunds.Count > 0)
         {
-            var wrong = hasSucceeded == true ? "and its saga has succeeded" : shown is null ? $"which {view.Id} doesn't show" : null;
+            // One side of a partition can compensate the winner of the other, which must then be reported.
+            var wrong = hasSucceeded == true && shown?.Code != RollbackView.StrayCode ? "and its saga has succeeded"
+                : shown is null ? $"which {view.Id} doesn't show" : null;
             return wrong is null || IsRefundLost(payment) ? null : $"{payment} was refunded, {wrong}";
         }
 
         if (shown?.Standing == EffectStanding.Undone) return $"{payment} is shown as undone, but was not refunded";
         var isKept = root.Cause == StopCause.KeepEffects && Evidence.Requests.WasSent<KeepEffectsCommand>(root.Id);
+        if (hasSucceeded == true && shown is null && IsKnownOfStoppedBranch(payment, root))
+            return $"{payment} belongs to a branch that was stopped, and {view.Id} doesn't show it";
         if (hasSucceeded == true || (isKept && Use(Excuse.EffectsKept, payment))) return null;
         // An element that nothing follows stays if it has succeeded.
         if (hasSucceeded is null && root.Cause != StopCause.RolledBack && HasEverSucceeded(payment, root)

@@ -139,7 +139,12 @@ internal sealed class ChildSupervisor(
     {
         if (race.Root is not { } root || store.System.Level.ActiveSinceMs(ClusterVersion.V7) is not { } sinceMs) return;
         if (root.Created.PhysicalMs < sinceMs || new ChildEvaluator(race).FindWinners() is not [var winner, ..]) return;
-        var key = RaceJudge.WinnerKeyOf(race, winner);
+        var key = RaceResolver.WinnerKeyOf(race, winner);
         if (root.Find(key.Kind, key.Subkey) is null) writes.Write(key, CellPayloads.Empty);
+
+        // A merge or a late success may have changed the winners after the losers were compensated.
+        if (root.Run is not { Rules.HasMainEnded: true, Effects: { } effects }) return;
+        effects.Changes.IncludesAll = true;
+        replans.AddNow(root.Id);
     }
 }

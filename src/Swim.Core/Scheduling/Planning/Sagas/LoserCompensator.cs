@@ -21,7 +21,7 @@ internal sealed class LoserCompensator(EffectWriter writer)
     /// <summary>
     /// Moves the losers of races out of a saga that is kept. <c>SagaVerdictResolver</c> then makes them due, which a merge can call off.
     /// </summary>
-    public void CompensateRaces(WorkflowCells root, ulong sagaId, RaceJudge races)
+    public void CompensateRaces(WorkflowCells root, ulong sagaId, RaceResolver races)
     {
         foreach (var effect in PendingIn(root, sagaId))
         {

@@ -35,6 +35,7 @@ internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWrit
 {
     private readonly UndoRunner _undos = new(turn, store, writes, replans);
     private readonly LoserCompensator _losers = new(new EffectWriter(turn, writes));
+    private readonly StrayEffectReporter _strays = new(store, writes);
 
     /// <summary>The writer of facts. In contrast, <c>WorkflowCells.Effects</c> is the tracker that reads them.</summary>
     public EffectWriter Effects { get; } = new(turn, writes);
@@ -141,7 +142,8 @@ internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWrit
         var (changes, whole) = (effects.Changes, (root.Run!.Rules.HasMainEnded, effects.IsWholeDue));
         if (changes.IncludesAll || changes.LastWholeState != whole) changes.Sagas.UnionWith(effects.Sagas.Select(static saga => saga.Id));
         if (changes.IncludesAll) changes.Effects.UnionWith(effects.Sagas.SelectMany(WithUndos));
-        (changes.IncludesAll, changes.LastWholeState) = (false, whole);
+        if (root.IsStoppedAfterSuccess && changes.LastVersion != root.Version) changes.Sagas.Add(Saga.Whole);
+        (changes.IncludesAll, changes.LastWholeState, changes.LastVersion) = (false, whole, root.Version);
     }
 
     private static IEnumerable<EffectId> WithUndos(Saga saga) =>
@@ -162,8 +164,9 @@ internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWrit
         if (isKept && root.Method is not null) _losers.CompensateCalls(root, id);
 
         // Until the main tasks have finished, a merge can still run a race again.
-        if (root.Run!.Rules.HasMainEnded && (id == Saga.Whole || isKept) && RaceJudge.HasRaces(root))
+        if (root.Run!.Rules.HasMainEnded && (id == Saga.Whole || isKept) && RaceResolver.HasRaces(root))
             _losers.CompensateRaces(root, id, verdicts.Races);
+        if (root.Run!.Rules.HasMainEnded) _strays.Report(root, saga, verdicts);
 
         // `IsCompensating` is false once no undo of the saga can run or may still be needed. The deciding child is the child workflow whose
         // outcome decides a nested saga. There can be several children if both sides of a partition started one.

@@ -46,7 +46,7 @@ internal sealed class SagaVerdictResolver(TurnContext turn, RunWriter writes, Wo
         RollBack,
     }
 
-    public RaceJudge Races => field ??= new RaceJudge(root);
+    public RaceResolver Races => field ??= new RaceResolver(root);
 
     /// <summary>Returns the element's current child, or null if only displaced children had effects.</summary>
     public WorkflowCells? DecidingChildOf(Saga saga) => ChildrenOf(saga).FirstOrDefault(static child => child.IsInCurrentTree);

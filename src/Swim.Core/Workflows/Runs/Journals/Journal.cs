@@ -255,6 +255,7 @@ internal sealed class Journal
             (step.HasEvent, step.EventIdHash, LastEventStep) = (true, StableHash.Of(input.EventId), step.Number);
         if (step.State != StepState.Open) return;
         if (input.Kind == InputKind.Succeeded) step.Result = (entry, Blob.FingerprintOf(input.Json.Span));
+        step.IsCutOff = input.Code is ToolFailureCode.Timeout or "LOST" or AttemptEndValue.WorkerLost;
         CloseStep(step, input.Kind == InputKind.Failed ? StepState.Failed : StepState.Succeeded);
     }
 
@@ -263,7 +264,8 @@ internal sealed class Journal
         if (command.OpensStep && command.Step == _steps.Count + 1) OpenStep(CreateStep(entry, command, index));
         if (command.Kind == CommandKind.Send) LastMessageEntry = entry.Number;
         if (command.Kind == CommandKind.Cancel) StopStep(command.Step);
-        if (command.Kind == CommandKind.Unused) FindStep(command.Step)?.IsUnused = true;
+        if (command.Kind == CommandKind.Unused && FindStep(command.Step) is { } loser)
+            (loser.IsUnused, loser.MayBeUnused) = (!command.KeepsEffects, command.KeepsEffects);
         if (command.Kind == CommandKind.Status) Status = command.Json;
         if (command.Kind == CommandKind.Continue) FollowsChain = command.FollowsChain;
 

@@ -84,38 +84,56 @@ internal static class JournalViews
     /// succeeded after its method had stopped waiting for it, and that <c>LoserCompensator</c> hasn't compensated.
     /// </summary>
     /// <remarks><c>Step</c> belongs to <c>Run</c>. <c>Through</c> is the step of <paramref name="root"/> that led to that run.</remarks>
-    public static IEnumerable<(WorkflowCells Run, Step Step, Step Through, Effect Effect)> StrayEffectsOf(WorkflowCells root)
+    public static IEnumerable<(WorkflowCells Run, Step Step, Step Through, Effect Effect)> StrayEffectsOf(WorkflowCells root) =>
+        KeptEffectsOf(
+            root,
+            static counts => counts.Pending > 0,
+            static step => step.IsAbandoned || step.MayBeUnused,
+            static effect => effect is { HasSucceeded: true, Status: EffectStanding.Owed });
+
+    /// <summary>
+    /// Returns the effects of the steps that never answered, in a successful run and its child methods. Such a step was stopped, has timed
+    /// out or was lost, so its effect may have happened. A run that has started below level 7 reports none.
+    /// </summary>
+    public static IEnumerable<Effect> UnknownEffectsOf(WorkflowCells root) =>
+        from found in KeptEffectsOf(
+            root,
+            static counts => counts.Unknown > 0,
+            static step => step is { State: StepState.Stopped } or { State: StepState.Failed, IsCutOff: true },
+            static effect => effect.Status == EffectStanding.Unknown)
+        where found.Run.Method!.Journal.CompensatesAbandoned
+        select found.Effect;
+
+    // Searches the run's own saga, and the sagas of requests and child methods that were kept, whose compensations therefore never run.
+    private static IEnumerable<(WorkflowCells Run, Step Step, Step Through, Effect Effect)> KeptEffectsOf(
+        WorkflowCells root, Func<CompensationCounts, bool> mayHave, Func<Step, bool> isStep, Func<Effect, bool> isEffect)
     {
         if (root is not { Definition.Kind: WorkflowKind.Method, Run.Outcome: WorkflowState.Succeeded, Effects: { } effects }) return [];
-        var inChildren =
+        return
             from saga in effects.Sagas
-            // These are the sagas of child methods that were kept instead of rolled back, and whose compensations therefore never run.
-            where saga is { Counts.Pending: > 0, Decision: SagaVerdict.Kept } && !effects.IsDue(saga)
-            from child in saga.Children.Select(root.FindRelative)
-            let through = child?.Method is null
-                ? null
-                : child.SelfAndAncestors().FirstOrDefault(ancestor => ancestor.Parent == root)?.ParentStep
-            where through is not null
-            from stray in DirectStrayEffectsOf(child, effects)
-            select (child, stray.Step, through, stray.Effect);
-        return DirectStrayEffectsOf(root, effects).Select(stray => (root, stray.Step, stray.Step, stray.Effect)).Concat(inChildren);
+            where mayHave(saga.Counts) && (saga.Id == root.SagaId || (saga.Decision == SagaVerdict.Kept && !effects.IsDue(saga)))
+            from run in saga.Id == root.SagaId ? [root] : saga.Children.Select(root.FindRelative).OfType<WorkflowCells>()
+            where run.Method is not null
+            let through = run.SelfAndAncestors().FirstOrDefault(ancestor => ancestor.Parent == root)?.ParentStep
+            where run == root || through is not null
+            from found in EffectsOfSteps(run, saga, isStep, isEffect)
+            select (run, found.Step, through ?? found.Step, found.Effect);
     }
 
-    private static IEnumerable<(Step Step, Effect Effect)> DirectStrayEffectsOf(WorkflowCells root, EffectTracker effects)
+    private static IEnumerable<(Step Step, Effect Effect)> EffectsOfSteps(
+        WorkflowCells root, Saga saga, Func<Step, bool> isStep, Func<Effect, bool> isEffect)
     {
-        if (effects.Find(root.SagaId) is not { Counts.Pending: > 0 } saga) yield break;
-        var abandonedSteps = root.Method!.Journal.Steps
-            .Where(static step => step is { Child: not null, IsAbandoned: true })
+        var journal = root.Method!.Journal;
+        var steps = (journal.FindScope(saga.Id)?.Calls.AsEnumerable() ?? journal.Steps)
+            .Where(step => step.Child is not null && isStep(step))
             .ToDictionary(static step => step.Child!.Value);
-        if (abandonedSteps.Count == 0) yield break;
-
-        // `Owed` means that the effect's compensation is still pending.
-        foreach (var effect in saga.Effects.Where(static effect => effect is { HasSucceeded: true, Status: EffectStanding.Owed }))
+        if (steps.Count == 0) yield break;
+        foreach (var effect in saga.Effects.Where(isEffect))
         {
             // The effect of a step itself is found without the step's child workflow, which may arrive after the run's summary was built.
             var id = effect.Source!.Workflow;
             while (root.OwningBucket!.Find(id)?.Lineage?.Parent != root.Id && root.FindRelative(id)?.Parent is { } parent) id = parent.Id;
-            if (abandonedSteps.TryGetValue(id, out var step)) yield return (step, effect);
+            if (steps.TryGetValue(id, out var step)) yield return (step, effect);
         }
     }
 }

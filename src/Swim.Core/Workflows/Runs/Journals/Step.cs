@@ -115,6 +115,12 @@ internal sealed class Step(DecisionCommand command, JournalEntry openedBy, int c
     /// <summary>True for a call whose result the method has received after it lost a race, and has returned without using.</summary>
     public bool IsUnused { get; set; }
 
+    /// <summary>True for a call that has lost a race, and of which the worker couldn't tell whether the method has used it.</summary>
+    public bool MayBeUnused { get; set; }
+
+    /// <summary>True if the call has timed out or was lost, so that its failure isn't the handler's answer.</summary>
+    public bool IsCutOff { get; set; }
+
     /// <summary>True if the method has gone on without the step's result, so that it doesn't rely on the step's effect.</summary>
     public bool IsAbandoned => State is StepState.Stopped or StepState.Failed || IsUnused;
 

@@ -86,6 +86,8 @@ internal sealed class Effect
     /// <summary>True if an undo has succeeded since the effect's latest attempt started or finished.</summary>
     public bool HasUndoSucceeded => CurrentFactsOf(EffectFactKind.Undone).Any();
 
+    public bool IsWaived => CurrentFactsOf(EffectFactKind.Waived).Any();
+
     /// <summary>
     /// True while the undos of earlier effects must wait for this effect. That is so while its undo is pending. It is also so if the effect
     /// succeeded and its undo failed, unless the failure's code is one of <c>ValueFailures</c>.
@@ -137,7 +139,7 @@ internal sealed class Effect
     private EffectStanding DetermineStatus()
     {
         if (HasUndoSucceeded && !(HasSucceeded ? MayHaveUnreportedWork() : MayStillHappen())) return EffectStanding.Undone;
-        if (CurrentFactsOf(EffectFactKind.Waived).Any()) return EffectStanding.Waived;
+        if (IsWaived) return EffectStanding.Waived;
         if (HasUndoSucceeded) return EffectStanding.Unknown;
         var needsUndo = HasSucceeded || Source?.IsUndoneIfUnknown == true;
         return !needsUndo ? EffectStanding.Unknown : Failure is null ? EffectStanding.Owed : EffectStanding.Failed;

@@ -191,6 +191,9 @@ internal sealed class EffectChanges
     /// </summary>
     public (bool HasEnded, bool IsDue) LastWholeState { get; set; }
 
+    /// <summary>The version of the top-level workflow when the planner last checked.</summary>
+    public long LastVersion { get; set; }
+
     /// <summary>
     /// The time since which the planner has been waiting for cells to arrive, in Unix milliseconds, or 0 if it isn't waiting.
     /// </summary>

@@ -7,11 +7,12 @@ namespace Swim.Core.Workflows;
 /// <summary>
 /// Builds the API's view of a top-level workflow's rollbacks: how many compensations (undos) are done, pending or failed, and which effects
 /// they belong to. An effect is what one task did, and a saga is a set of effects that roll back together. A saga is due if it has to roll
-/// back. A stray effect comes from a step that succeeded after its workflow method had abandoned it, so nothing compensates it.
+/// back. A stray effect is one that a successful workflow may not have used, and that nothing compensates.
 /// </summary>
 internal static class RollbackViews
 {
     private const int MessageBytesMax = 1_024;
+    private const string StrayAdvice = "Settle it by hand, and use 'swim waive'.";
 
     /// <summary>
     /// Returns the counts, or null if there is no stray effect, and no saga with an effect is due. Stray effects count as pending.
@@ -19,7 +20,11 @@ internal static class RollbackViews
     public static RollbackView? CountsOf(WorkflowCells root, RunState run)
     {
         if (run.Effects?.Counts is not { } counts) return null;
-        if (run.Method is not null) counts = counts with { Pending = counts.Pending + JournalViews.StrayEffectsOf(root).Count() };
+        counts = counts with
+        {
+            Pending = counts.Pending + JournalViews.StrayEffectsOf(root).Count() + StrayMarks.UnresolvedIn(root).Count(),
+            Unknown = counts.Unknown + JournalViews.UnknownEffectsOf(root).Count(),
+        };
         return counts == default ? null : new RollbackView(counts.Undone, counts.Pending, counts.Failed, counts.Unknown);
     }
 
@@ -31,7 +36,9 @@ internal static class RollbackViews
     public static RollbackView WithEffects(RollbackView counts, WorkflowCells root, RunState run)
     {
         var tracker = run.Effects!;
-        var strays = JournalViews.StrayEffectsOf(root).Select(OfStray);
+        var strays = JournalViews.StrayEffectsOf(root).Select(OfStray)
+            .Concat(StrayMarks.UnresolvedIn(root).Select(stray => OfMarked(root, stray.Effect, stray.Reason)))
+            .Concat(JournalViews.UnknownEffectsOf(root).Select(effect => Of(root, effect)));
         var effects = run.Outcome.IsTerminal()
             // The statuses that need an operator come first. Within a status, the effect that started last comes first.
             ? tracker.DueEffects.OrderBy(static effect => effect.Status).ThenByDescending(static effect => effect.FirstClaim)
@@ -42,9 +49,22 @@ internal static class RollbackViews
     private static EffectView OfStray((WorkflowCells Run, Step Step, Step Through, Effect Effect) stray)
     {
         var (run, step, _, effect) = stray;
-        var message = $"{step.Name}{MethodRunText.SourceSuffixOf(step)} succeeded after the method had given it up. "
-            + "Settle it by hand, and use 'swim waive'.";
+        var cause = step.MayBeUnused
+            ? "has lost a race, and the method may not have used it"
+            : "succeeded after the method had given it up";
+        var message = $"{step.Name}{MethodRunText.SourceSuffixOf(step)} {cause}. {StrayAdvice}";
         return new(MethodRunText.PathOf(run, step.Number), effect.Id.Key, effect.Status, default, RollbackView.StrayCode, message);
+    }
+
+    private static EffectView OfMarked(WorkflowCells root, Effect effect, StrayReason reason)
+    {
+        var cause = reason switch
+        {
+            StrayReason.CompensatedWinner => "It was compensated as the loser of a race, but its result may have been used after all.",
+            StrayReason.ReplacedWinner => "It has won a race on one side of a partition, but the merge has chosen another winner.",
+            _ => "It ran on one side of a partition, in a branch without which the workflow has succeeded on the other side.",
+        };
+        return new(root.PathOf(effect), effect.Id.Key, EffectStanding.Owed, default, RollbackView.StrayCode, $"{cause} {StrayAdvice}");
     }
 
     private static EffectView Of(WorkflowCells root, Effect effect)

@@ -10,9 +10,9 @@ namespace Swim.Core.Workflows;
 /// <remarks>
 /// Each side of a partition can have its own winner, and may have used that result. An element that has ever won is therefore no loser.
 /// </remarks>
-internal sealed class RaceJudge(WorkflowCells root)
+internal sealed class RaceResolver(WorkflowCells root)
 {
-    private readonly Dictionary<WorkflowId, HashSet<int>> _winnersByRace = [];
+    private readonly Dictionary<WorkflowId, (HashSet<int> Ever, HashSet<int> Now)> _winnersByRace = [];
 
     public static bool HasRaces(WorkflowCells root) => root.MayHave(CellKind.RaceWinner) && root.OfKind(CellKind.RaceWinner).Any();
 
@@ -26,22 +26,34 @@ internal sealed class RaceJudge(WorkflowCells root)
     public ulong? FindLostElement(Effect effect) =>
         effect.Attempts.All(attempt => FindLostElement(attempt) is not null) ? FindLostElement(effect.Source!) : null;
 
+    /// <summary>Returns true if the effect's element has ever won, on any side of a partition.</summary>
+    public bool HasWon(Effect effect) => effect.Attempts.Any(attempt => RacesOf(attempt).ToList() is [_, ..] races
+        && races.TrueForAll(entry => WinnersOf(entry.Race).Ever.Contains(entry.Element)));
+
+    /// <summary>Returns true if the effect's element has won, but the race's output now comes from other elements.</summary>
+    public bool IsReplacedWinner(Effect effect) =>
+        effect.Attempts.Where(attempt => root.FindRelative(attempt.Workflow)?.IsInCurrentTree == true).ToList() is [_, ..] current
+        && current.TrueForAll(attempt => RacesOf(attempt).Any(entry => !WinnersOf(entry.Race).Now.Contains(entry.Element)))
+        && HasWon(effect);
+
     // Of nested races, the outermost counts, so that all effects of its element are compensated in reverse order.
-    private ulong? FindLostElement(AttemptFact attempt)
+    private ulong? FindLostElement(AttemptFact attempt) => RacesOf(attempt)
+        .Where(entry => !WinnersOf(entry.Race).Ever.Contains(entry.Element))
+        .Select(static entry => (ulong?)StableHash.Of(entry.Race.Id.Place, entry.Race.Id.Content, (ulong)entry.Element)).LastOrDefault();
+
+    // Returns the decided races that contain the attempt, innermost first.
+    private IEnumerable<(WorkflowCells Race, int Element)> RacesOf(AttemptFact attempt)
     {
-        var (lost, task) = ((ulong?)null, attempt.Task);
+        var task = attempt.Task;
         for (var cells = root.FindRelative(attempt.Workflow); cells is { Lineage: { } lineage, Definition: { } body }; cells = cells.Parent)
         {
-            var element = task / body.TasksPerElement;
-            if (body.Group?.Completion.EndsEarly == true && WinnersOf(cells) is { Count: > 0 } winners && !winners.Contains(element))
-                lost = StableHash.Of(cells.Id.Place, cells.Id.Content, (ulong)element);
+            if (body.Group?.Completion.EndsEarly == true && WinnersOf(cells).Now.Count > 0)
+                yield return (cells, task / body.TasksPerElement);
             task = lineage.Task;
         }
-
-        return lost;
     }
 
-    private HashSet<int> WinnersOf(WorkflowCells race)
+    private (HashSet<int> Ever, HashSet<int> Now) WinnersOf(WorkflowCells race)
     {
         if (_winnersByRace.TryGetValue(race.Id, out var known)) return known;
         var first = WinnerKeyOf(race, 0).Subkey;
@@ -50,9 +62,9 @@ internal sealed class RaceJudge(WorkflowCells root)
             .. root.CellsFrom(CellKind.RaceWinner, first).Select(static cell => cell.Key.Subkey)
                 .TakeWhile(key => (key.A, key.B) == (first.A, first.B)).Select(static key => (int)key.C),
         ];
-        if (stored.Count == 0) return _winnersByRace[race.Id] = [];
+        if (stored.Count == 0) return _winnersByRace[race.Id] = ([], []);
         root.OwningBucket!.Budget.Spend((long)race.Definition!.Tasks.Count * TurnBudget.ItemCost);
         var current = new ChildEvaluator(race).FindWinners();
-        return _winnersByRace[race.Id] = current.Count == 0 ? [] : [.. stored, .. current];
+        return _winnersByRace[race.Id] = ([.. stored, .. current], [.. current]);
     }
 }
