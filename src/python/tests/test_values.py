@@ -49,6 +49,11 @@ class Order:
     parts: list[Order] | None = None
 
 
+@dataclass
+class Discounted(Order):
+    percent: int = 0
+
+
 class ValueTests(unittest.TestCase):
     def test_values_round_trip(self) -> None:
         cases: list[tuple[Any, Any]] = [
@@ -109,9 +114,29 @@ class ArgumentTests(unittest.TestCase):
     def test_an_unknown_argument_is_reported_once(self) -> None:
         with self.assertLogs("swim_orchestrator") as logs:
             for _ in range(2):
-                self.assertEqual({"order_id": 7, "note": None}, pay._parameters.read('{"order_id": 7, "curency": "USD"}'))
+                self.assertEqual({"order_id": 7, "note": None, "tip": 1}, pay._parameters.read('{"order_id": 7, "tip": 1, "count": 3}'))
         self.assertEqual(1, len(logs.output))
-        self.assertIn("'curency'", logs.output[0])
+        self.assertIn("'count'", logs.output[0])
+
+    def test_a_renamed_parameter_or_field_is_rejected(self) -> None:
+        with self.assertRaisesRegex(Mismatch, "nothing reads the stored member 'money', while the argument currency gets no value"):
+            pay._parameters.read('{"order_id": 7, "note": null, "tip": 1, "money": "USD"}')
+        for text in ['{"order_id": 1, "cost": 5}', '{"order_id": 1, "price": 1, "parts": [{"order_id": 2, "cost": 5}]}']:
+            with self.subTest(text), self.assertRaisesRegex(Mismatch, r"'cost', while .*\.price gets no value"):
+                ship._parameters.read(text)
+
+    def test_a_document_may_pass_more_than_a_handler_reads(self) -> None:
+        with self.assertLogs("swim_orchestrator"):
+            self.assertEqual({"order": Order(1)}, ship._parameters.read('{"order_id": 1, "a": 1, "b": 2, "c": 3}', in_part=True))
+
+    def test_a_subclass_that_would_lose_data_is_rejected(self) -> None:
+        for order in [Discounted(1, percent=20), Order(1, parts=[Discounted(2)])]:
+            with self.subTest(order), self.assertRaisesRegex(TypeError, "is a Discounted, but would be read as Order, and lose percent"):
+                ship.bind(order)
+
+    def test_a_union_reads_a_subclass_with_all_of_its_data(self) -> None:
+        for order in [Order(1), Discounted(1, percent=20)]:
+            self.assertEqual(order, read_json(write_json(order, "order"), Order | Discounted, "order"))
 
     def test_a_single_record_is_read_in_every_form(self) -> None:
         for text in ['{"orderId":1}', '{"order":{"order_id":1}}', '{"swim-value":{"orderId":1}}', '{"orderId":1,"swim-null":false}']:

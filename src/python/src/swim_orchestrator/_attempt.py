@@ -18,6 +18,7 @@ from ._executor import Executor
 from ._handler import Handler
 from ._json_reader import Mismatch
 from ._json_writer import write_json
+from ._lost_data import reject_lost_data
 from ._messages import Message
 from ._outbox import Outbox, truncate
 from ._sensitive import HEADER, describe_without_values
@@ -133,10 +134,11 @@ class Attempt:
             raise PermanentError(f"{assignment.tool} is a Python handler, and can't run as a workflow method.", code="NOT_A_METHOD")
         if assignment.checkpoint_json:
             self._context.last_checkpoint = json.loads(assignment.checkpoint_json)
+        is_call = assignment.task_id in _TASKS_THAT_RETRY_MISMATCHES
         try:
-            arguments = self._handler._parameters.read(assignment.arguments_json)
+            arguments = self._handler._parameters.read(assignment.arguments_json, in_part=not is_call)
         except Mismatch as error:
-            kind = TaskError if assignment.task_id in _TASKS_THAT_RETRY_MISMATCHES else PermanentError
+            kind = TaskError if is_call else PermanentError
             raise kind(str(error), code="INVALID_ARGUMENT") from None
         return self._handler(self._context, **arguments)
 
@@ -147,6 +149,7 @@ class Attempt:
                 workflow = fields_of_workflow(result.document, result.input)
                 size = sum(len(text.encode()) for text in workflow.values())
             else:
+                reject_lost_data(result, self._handler._parameters.result_hint, "The result")
                 workflow, output = None, write_json(result, "The result")
                 size = len(output.encode())
         except Exception as error:

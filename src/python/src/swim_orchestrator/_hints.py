@@ -24,6 +24,12 @@ class Member(NamedTuple):
     name: str
     hint: Any
     has_default: bool
+    replaces_none: bool = False
+
+    @classmethod
+    def of(cls, parameter: inspect.Parameter, hint: Any) -> "Member":
+        has_default = parameter.default is not parameter.empty
+        return cls(parameter.name, hint, has_default, has_default and parameter.default is not None)
 
     @property
     def spellings(self) -> list[str]:
@@ -101,7 +107,7 @@ def _fields_of(kind: Any) -> tuple[Member, ...] | None:
         )
     if dataclasses.is_dataclass(kind) or (issubclass(kind, tuple) and hasattr(kind, "_fields")):
         return tuple(
-            Member(name, _field_hint(kind, name, parameter.annotation), parameter.default is not parameter.empty)
+            Member.of(parameter, _field_hint(kind, name, parameter.annotation))
             for name, parameter in signature_of(kind).parameters.items()
             if parameter.kind not in (parameter.VAR_POSITIONAL, parameter.VAR_KEYWORD)
         )

@@ -1,12 +1,14 @@
 """Converts JSON into the Python values that type hints describe."""
 
 import base64
+import dataclasses
 import inspect
 import json
 import re
 import typing
 from collections import abc, deque
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable, Sequence
+from contextvars import ContextVar
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
@@ -18,6 +20,9 @@ from ._hints import Member, alternatives_of, fields_of, name_of, unwrap
 
 _TIME_SPAN = re.compile(r"(-)?(?:(\d+)\.)?(\d+):(\d\d):(\d\d(?:\.\d+)?)")
 _INTEGER_DIGITS_MAX = 4_300
+
+# True while reading what a document has passed on, which can be a large output of which the handler needs only a part.
+reads_in_part = ContextVar("reads_in_part", default=False)
 
 
 class Mismatch(ValueError):
@@ -64,6 +69,38 @@ def convert_members(values: dict[str, Any], members: Iterable[Member], path_of: 
     return converted
 
 
+def reject_renames(
+    values: dict[str, Any], members: Sequence[Member], path_of: Callable[[str], str], computed: Collection[str] = ()
+) -> None:
+    """Raises Mismatch if nothing reads a stored member, while another that could hold its value gets none."""
+    unfilled = [member for member in members if member.key_in(values) is None]
+    unread = [key for key in _unread_in(values, members) if key not in computed] if unfilled else []
+    if reads_in_part.get() and len(unread) > len(unfilled):
+        return
+    for key in unread:
+        for member in unfilled:
+            if _can_hold(member, values[key]):
+                raise Mismatch(
+                    f"nothing reads the stored member {key[:64]!r}, while {path_of(member.name)} gets no value. "
+                    "If you renamed it, restore its name. If you removed it, keep it with a default value"
+                )
+
+
+def _unread_in(values: dict[str, Any], members: Iterable[Member]) -> list[str]:
+    matched = {member.key_in(values) for member in members}
+    return [key for key in values if key not in matched]
+
+
+def _can_hold(member: Member, value: object) -> bool:
+    if value is None and not member.replaces_none:
+        return False
+    try:
+        convert(value, member.hint, member.name)
+    except Mismatch:
+        return False
+    return True
+
+
 def _convert(value: Any, hint: Any, path: str) -> Any:
     kind, parameters = typing.get_origin(hint) or hint, typing.get_args(hint)
     if kind is typing.Literal:
@@ -102,6 +139,9 @@ def _convert_union(value: Any, alternatives: tuple[Any, ...], hint: Any, path: s
     candidates = [alternative for alternative in alternatives if alternative is not type(None)]
     if len(candidates) == 1:
         return convert(value, candidates[0], path)
+    if isinstance(value, dict):
+        # A base class could read the value of its subclass, and would drop the rest.
+        candidates.sort(key=lambda candidate: len(_unread_in(value, fields)) if (fields := fields_of(unwrap(candidate))) else 0)
     for candidate in candidates:
         try:
             return convert(value, candidate, path)
@@ -132,8 +172,36 @@ def _convert_enum(value: object, kind: type[Enum]) -> Enum:
 def _convert_record(value: Any, kind: Any, fields: tuple[Member, ...], path: str) -> Any:
     if hasattr(kind, "model_validate"):
         names = {field.key_in(_expect(value, dict)): field.name for field in fields}
-        return kind.model_validate({names.get(key, key): _plain(item) for key, item in value.items()})
-    return kind(**convert_members(_expect(value, dict), fields, lambda name: f"{path}.{name}"))
+        stored = {names.get(key, key): _plain(item) for key, item in value.items()}
+        model = kind.model_validate(stored)
+        _reject_renames_in_models(model, stored, path)
+        return model
+    converted = convert_members(_expect(value, dict), fields, lambda name: f"{path}.{name}")
+    computed = [field.name for field in dataclasses.fields(kind) if not field.init] if dataclasses.is_dataclass(kind) else []
+    reject_renames(value, fields, lambda name: f"{path}.{name}", computed)
+    return kind(**converted)
+
+
+def _reject_renames_in_models(read: Any, stored: Any, path: str) -> None:
+    """Compares what Pydantic has read with the stored value, because Pydantic converts nested models by itself."""
+    if isinstance(read, list | tuple) and isinstance(stored, list):
+        for index, (item, stored_item) in enumerate(zip(read, stored, strict=False)):
+            _reject_renames_in_models(item, stored_item, f"{path}[{index}]")
+    elif isinstance(read, dict) and isinstance(stored, dict):
+        for key in read.keys() & stored.keys():
+            _reject_renames_in_models(read[key], stored[key], f"{path}[{key!r}]")
+    elif hasattr(read, "model_fields_set") and isinstance(stored, dict) and read.model_extra is None:
+        kind, unread, unfilled = type(read), dict(stored), []
+        for name, field in kind.model_fields.items():
+            if name not in read.model_fields_set:
+                unfilled.append(Member(name, field.annotation, True, field.default is not None))
+            elif (key := next((key for key in (field.validation_alias, name) if isinstance(key, str) and key in unread), None)) is not None:
+                _reject_renames_in_models(getattr(read, name), unread.pop(key), f"{path}.{name}")
+            else:
+                # A validator or a choice of aliases has supplied the field, so any stored member may have been read.
+                return
+        computed = [field.alias or name for name, field in kind.model_computed_fields.items()]
+        reject_renames(unread, unfilled, lambda name: f"{path}.{name}", computed)
 
 
 def _filled(kind: Any, items: dict[Any, Any]) -> Any:

@@ -10,8 +10,9 @@ from typing import Any
 from ._context import Context
 from ._documents import ChildWorkflow
 from ._hints import Member, alternatives_of, fields_of, member_names_in, name_of, resolve, signature_of, unwrap
-from ._json_reader import Mismatch, convert, convert_members, parse_json
+from ._json_reader import Mismatch, convert, convert_members, parse_json, reads_in_part, reject_renames
 from ._json_writer import members_of
+from ._lost_data import reject_lost_data
 
 # The .NET client passes a value that it can't split into arguments under the first name, and marks a null record with the second.
 _WHOLE_VALUE = "swim-value"
@@ -49,8 +50,8 @@ class Parameters:
     @functools.cached_property
     def _members(self) -> list[Member]:
         return [
-            Member(name, resolve(parameter.annotation, self._globals), parameter.default is not parameter.empty)
-            for name, parameter in self._signature.parameters.items()
+            Member.of(parameter, resolve(parameter.annotation, self._globals))
+            for parameter in self._signature.parameters.values()
             if parameter is not self._rest
         ]
 
@@ -66,12 +67,15 @@ class Parameters:
     def _arguments(self) -> list[Member]:
         return list(self._members if self._record_fields is None else self._record_fields)
 
-    def read(self, arguments_json: str) -> dict[str, Any]:
-        """Returns the keyword arguments for the function. Raises Mismatch."""
+    def read(self, arguments_json: str, in_part: bool = False) -> dict[str, Any]:
+        """Returns the keyword arguments for the function. Raises Mismatch. If in_part is True, a rename needs stronger evidence."""
+        token = reads_in_part.set(in_part)
         try:
             return self._read(parse_json(arguments_json or "{}"))
         except ValueError as error:
             raise Mismatch(f"{self._name}: {str(error).rstrip('.')}.{self._usage()}") from error
+        finally:
+            reads_in_part.reset(token)
 
     def bind(self, *args: object, **kwargs: object) -> Mapping[str, object]:
         """Names the arguments of a call. Defaults are omitted, so that those of the deployed handler apply."""
@@ -87,15 +91,23 @@ class Parameters:
         """Returns the arguments to enqueue. Raises TypeError if one is missing, which would otherwise fail every attempt."""
         if self._is_wrapped_record(arguments):
             [record] = arguments.values()
+            self.check_record(record)
             fields = members_of(record)
             arguments = {_WHOLE_VALUE: record} if fields is None else fields
         if list(arguments) == [_WHOLE_VALUE] or (not arguments and self._record_fields and self._members[0].has_default):
             return arguments
         names = {str(name): None for name in arguments}
         for member in self._arguments:
-            if member.is_required and member.key_in(names) is None:
+            if (key := member.key_in(names)) is not None:
+                reject_lost_data(arguments.get(key), member.hint, f"{self._name}: the argument {member.name}")
+            elif member.is_required:
                 raise TypeError(f"{self._name}: the argument {member.name} is missing.{self._usage()}")
         return arguments
+
+    def check_record(self, record: object) -> None:
+        """Raises TypeError if the only parameter is a record, and would lose data of this value."""
+        if self._record_fields is not None:
+            reject_lost_data(record, self._members[0].hint, f"{self._name}: the argument {self._members[0].name}")
 
     def limit_source(self, setting: str, by: str | None) -> str:
         """Returns a setting such as rate_by with every spelling of its argument, so that no caller escapes the limit."""
@@ -146,6 +158,7 @@ class Parameters:
         if self._rest:
             hint = resolve(self._rest.annotation, self._globals)
             return {name: convert(values[name], hint, f"the argument {name}") for name in self._unmatched(values)} | named
+        reject_renames(values, self._members, lambda name: f"the argument {name}")
         self._warn_of_ignored(values)
         return named
 

@@ -114,6 +114,7 @@ class JobRequest:
         self._message = EnqueueJobRequest()
         _apply(self._message, options, JobOptions)
         if isinstance(handler, Handler):
+            handler._parameters.check_record(arguments)
             members = handler._parameters.prepare(members)
             self._result_hint = handler._parameters.result_hint
             self._message.handler = handler.name
