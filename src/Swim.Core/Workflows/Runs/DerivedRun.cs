@@ -122,10 +122,11 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
 
     /// <summary>
     /// True if the planner must examine the workflow even though it may have finished. A merge may have changed the outcome of a child, a
-    /// wait, a loop or a retry, or a failure may still have to be reported.
+    /// wait, a loop or a retry, a failure may still have to be reported, or the record of a renewed key extended.
     /// </summary>
     public bool NeedsReview => !_isReviewed && (cells.EventCount > 0 || cells.HasRetries || cells.HasSagaVerdicts
-        || RaceJudge.HasRaces(cells) || Summary?.HasStrayEffects == true
+        || RaceResolver.HasRaces(cells) || Summary?.HasStrayEffects == true || (Summary?.HasUndos == true && cells.IsStoppedAfterSuccess)
+        || (cells.HasRenewedKey && !IsOpen)
         || (State is { } run && ((cells.Lineage is not null && (!MergeReports.HasNoConflicts(cells) || Forks.IsUnreported(cells)))
                 || MayHaveLostRound(run)
             || FailureReports.IsPending(cells, run))));
