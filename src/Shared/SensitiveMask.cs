@@ -42,11 +42,8 @@ internal sealed class SensitiveMask
     // Unmarked values that may be copies of sensitive ones. They have a limit of their own, so that they never displace marked values.
     private readonly SensitiveValue[] _possibleCopies;
 
-    // True if some marked values aren't remembered.
-    private readonly bool _isIncomplete;
-
     private SensitiveMask(string[] paths, SensitiveValue[] values, SensitiveValue[] possibleCopies, bool isIncomplete) =>
-        (_paths, _values, _possibleCopies, _isIncomplete) = (paths, values, possibleCopies, isIncomplete);
+        (_paths, _values, _possibleCopies, IsIncomplete) = (paths, values, possibleCopies, isIncomplete);
 
     /// <summary>A mask for unknown values, which hides all JSON values and withholds all text.</summary>
     public static SensitiveMask Everything => new([SensitivePaths.All], [], [], isIncomplete: true);
@@ -54,11 +51,20 @@ internal sealed class SensitiveMask
     /// <summary>True if the mask knows at least one marked value.</summary>
     public bool HasValues => _values.Length > 0;
 
+    /// <summary>True if the mask doesn't know all marked values. It then masks every JSON value, and withholds all text.</summary>
+    public bool IsIncomplete { get; }
+
     private SensitiveCopies Copies => field ??= new([.. _values, .. _possibleCopies]);
+
+    private SensitiveEncodings Encodings => field ??= new(_values.Concat(_possibleCopies).Select(static value => value.Text));
+
+    private string[] ShortValues => field ??=
+        [.. _values.Where(static value => value is { IsTruncated: false, Text.Length: < SensitiveCopies.ValueLengthMin })
+            .Select(static value => value.Text)];
 
     private SensitiveRemnants Remnants => field ??= new(_values.Select(static value => value.Text));
 
-    private bool WithholdsAllText => _isIncomplete || _values.Sum(static value => (long)value.Text.Length) > SensitiveRemnants.LengthMax;
+    private bool WithholdsAllText => IsIncomplete || _values.Sum(static value => (long)value.Text.Length) > SensitiveRemnants.LengthMax;
 
     /// <summary>Returns a mask that knows the sensitive values in <paramref name="json"/>, or null if there are no paths.</summary>
     public static SensitiveMask? Of(string paths, ReadOnlySpan<byte> json) =>
@@ -69,15 +75,25 @@ internal sealed class SensitiveMask
 
     /// <summary>Returns a mask for these paths, which knows this mask's values and those in <paramref name="json"/>.</summary>
     public SensitiveMask With(string paths, ReadOnlySpan<byte> json) =>
-        new SensitiveMask([.. SensitivePaths.Interpret(paths).Select(SensitivePaths.Fold)], _values, _possibleCopies, _isIncomplete)
-            .With(json);
+        WithPaths([.. SensitivePaths.Interpret(paths).Select(SensitivePaths.Fold)]).With(json);
 
     /// <summary>Returns a mask that also knows the sensitive values in <paramref name="json"/>.</summary>
     public SensitiveMask WithValuesIn(ReadOnlySpan<byte> json) => With(json);
 
     /// <summary>Returns a mask whose <see cref="HideInText"/> also masks the unmarked values in <paramref name="json"/>.</summary>
     public SensitiveMask WithPossibleCopies(ReadOnlySpan<byte> json) =>
-        new(_paths, _values, Of(SensitivePaths.All, json)!._values, _isIncomplete);
+        new(_paths, _values, Of(SensitivePaths.All, json)!._values, IsIncomplete);
+
+    /// <summary>Returns a mask that treats all values in <paramref name="json"/> as marked.</summary>
+    public SensitiveMask WithAllValuesIn(ReadOnlySpan<byte> json) => With(SensitivePaths.All, json).WithPaths(_paths);
+
+    /// <summary>Returns false if JSON has no marked member. That is much faster to find out than its values.</summary>
+    public bool MayMatchIn(ReadOnlySpan<byte> json)
+    {
+        var text = SensitivePaths.Fold(new DecodedText(Encoding.UTF8.GetString(json)).DecodeJson().Text);
+        return Array.Exists(
+            _paths, path => path == SensitivePaths.All || text.AsSpan().IndexOf(path.AsSpan(path.LastIndexOf('.') + 1)) >= 0);
+    }
 
     /// <summary>Masks a JSON value. If the JSON is truncated or malformed, the result ends with its last complete token.</summary>
     public byte[] HideInJson(ReadOnlySpan<byte> json) => With(json).Rewrite(json, isDocument: false);
@@ -93,7 +109,9 @@ internal sealed class SensitiveMask
     public string HideInText(string text)
     {
         if (text.Length == 0) return text;
-        return !WithholdsAllText && HideCopies(text) is var hidden && !Remnants.AreIn(hidden) ? hidden : SensitiveRemnants.Withheld;
+        return !WithholdsAllText && !Encodings.AreIn(text) && HideCopies(text) is var hidden && !Remnants.AreIn(hidden)
+            ? hidden
+            : SensitiveRemnants.Withheld;
     }
 
     /// <summary>Masks only the copies that can be recognized. Use it for data, and for descriptions that quote masked text.</summary>
@@ -124,6 +142,20 @@ internal sealed class SensitiveMask
     private static int FirstUserNameOf(List<string> names, bool isDocument) =>
         !isDocument ? 0 : names.FindIndex(static name => name is "arguments" or "input") is >= 0 and var index ? index + 1 : -1;
 
+    private static bool HasWord(string text, string word)
+    {
+        for (var from = 0; text.IndexOf(word, from, StringComparison.Ordinal) is >= 0 and var start; from = start + 1)
+        {
+            if (IsBoundary(start - 1) && IsBoundary(start + word.Length)) return true;
+        }
+
+        return false;
+
+        bool IsBoundary(int index) => index < 0 || index == text.Length || !char.IsAsciiLetterOrDigit(text[index]);
+    }
+
+    private SensitiveMask WithPaths(string[] paths) => new(paths, _values, _possibleCopies, IsIncomplete);
+
     private SensitiveMask With(ReadOnlySpan<byte> json, int bytesMax = int.MaxValue)
     {
         var found = new List<SensitiveValue>();
@@ -133,14 +165,17 @@ internal sealed class SensitiveMask
         SensitiveValue[] values = [.. _values.Union(found)];
         if (values.Length == _values.Length) return this;
         return values.Length <= ValuesMax
-            ? new(_paths, values, _possibleCopies, _isIncomplete)
+            ? new(_paths, values, _possibleCopies, IsIncomplete)
             : new(_paths, [.. values[..(ValuesMax / 2)], .. values[^(ValuesMax / 2)..]], _possibleCopies, isIncomplete: true);
     }
 
     private byte[] Rewrite(ReadOnlySpan<byte> json, bool isDocument, int bytesMax = int.MaxValue)
     {
         var output = new ArrayBufferWriter<byte>(Math.Min(json.Length, bytesMax) + 1);
-        Walk(json, isDocument, bytesMax, found: null, output);
+
+        // Any member may be a copy of a value that isn't remembered.
+        var mask = IsIncomplete ? WithPaths([SensitivePaths.All]) : this;
+        mask.Walk(json, isDocument, bytesMax, found: null, output);
         return output.WrittenSpan.ToArray();
     }
 
@@ -216,10 +251,10 @@ internal sealed class SensitiveMask
         }
     }
 
-    // A short value can't be recognized within other text, but it can as a whole. A document's own settings aren't copies.
+    // A short value is recognized only as a whole word. A document's own settings aren't copies.
     private string HideScalar(string text, List<string> names, bool isDocument) =>
-        text.Length < SensitiveCopies.ValueLengthMin && FirstUserNameOf(names, isDocument) >= 0
-        && _values.Contains(new(text, IsTruncated: false))
+        FirstUserNameOf(names, isDocument) >= 0 && names is not [DueMember]
+        && (Array.Exists(ShortValues, value => HasWord(text, value)) || Encodings.AreIn(text))
             ? SensitiveCopies.Placeholder
             : HideCopies(text);
 

@@ -90,8 +90,19 @@ internal sealed class EraseCommand(WorkflowFilter filter, HeaderFilter headers)
         if (request is { Labels.Count: 0, Key: "", IdPrefix: "", Search: "" } && !headers.IsSet(parsed))
             throw new BadInputException("Nothing was done. Select the workflows with --label, --header, --key, --id or --search.");
         var (matches, outcome) = (await FindAsync().ConfigureAwait(false), new Outcome());
+        var isIndirect = request is { Key: "", IdPrefix: "" } && (request.Labels.Count > 0 || headers.IsSet(parsed));
+        var shared = await SharedEntityCheck.FindAsync(run.Client, isIndirect ? matches.Workflows : [], request.Labels, cancel)
+            .ConfigureAwait(false);
+        foreach (var entity in shared)
+        {
+            matches.Workflows.Remove(entity);
+            outcome.Remaining[entity.WorkflowId] = SharedEntityCheck.Describe(entity);
+        }
+
         if (!parsed.GetValue(_yes))
         {
+            foreach (var (id, reason) in outcome.Remaining)
+                await run.Terminal.Error.WriteLineAsync(Printable.Line($"swim: {id} is left out. {reason}")).ConfigureAwait(false);
             run.Print(matches, static (writer, list) =>
             {
                 ListText.Write(writer, list.Workflows, showFullIds: true);

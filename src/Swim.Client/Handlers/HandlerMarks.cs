@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text.Json;
+using Swim.Client.Syntax;
 using Swim.Client.Values;
 
 namespace Swim.Client.Handlers;
@@ -17,6 +18,14 @@ internal sealed class HandlerMarks(HandlerInputs inputs, params MethodInfo[] met
     /// <summary>Returns the list of paths, which is empty if nothing is marked. It is cached for the most recent options.</summary>
     public string PathsIn(JsonSerializerOptions json) =>
         (_cached is { } cached && cached.Json == json ? cached : _cached = new(json, Find(json))).Paths;
+
+    /// <summary>Returns the list that a worker declares, which also says whether any of the paths concern the result.</summary>
+    public string DeclarationIn(JsonSerializerOptions json)
+    {
+        if (PathsIn(json) is not { Length: > 0 } paths) return "";
+        var hasMarkedResult = OutputOf(methods[0].ReturnType) is { } output && SensitiveMembers.In(output, json).Length > 0;
+        return SensitivePaths.Union(paths, hasMarkedResult ? SensitivePaths.MarkedResult : SensitivePaths.UnmarkedResult);
+    }
 
     private static IEnumerable<MethodInfo> WithInterfaces(MethodInfo method) => (method.ReflectedType?.GetInterfaces() ?? [])
         .SelectMany(static contract => contract.GetMethods())

@@ -165,7 +165,7 @@ internal sealed class HandlerTable
     {
         var task = TaskOf(name, this[name].Settings);
         task.Limits = HandlerLimit.Declare(this[name], name, Json);
-        task.Sensitive.Add(SensitivePaths.Split(this[name].Marks.PathsIn(Json)));
+        task.Sensitive.Add(SensitivePaths.Split(this[name].Marks.DeclarationIn(Json)));
         return task;
     }
 

@@ -27,9 +27,10 @@ internal static class InputViews
     {
         var cells = task.Length == 0 ? workflow : new TaskSearch(workflow, task).Match?.Cells ?? workflow;
         var paths = RunMasks.PathsWithDescendants(cells);
-        return new InputShown(paths.Length == 0 ? default : RunMasks.ValuesOf(cells), default, default, 0)
+        var values = paths.Length == 0 ? [] : RunMasks.ValuesOf(cells, paths);
+        return new InputShown(values, default, default, 0)
         {
-            Headers = StepHeaders.WithSensitive(default, paths),
+            Headers = StepHeaders.WithSensitive(default, values is null ? SensitivePaths.All : paths),
         };
     }
 

@@ -82,6 +82,10 @@ internal sealed class OverviewTally(long nowMs)
         };
     }
 
+    /// <summary>Returns true if a failure would become the example of its group, so that its message is shown.</summary>
+    public bool WouldShow(RunFailure failure, long endedMs) =>
+        _failures.TryGetValue((failure.Tool, failure.Code), out var group) ? endedMs > group.EndedMs : _failures.Count < DistinctMax;
+
     // Past activities aren't stored, so this is an approximation. A workflow that is scheduled now counts as scheduled since its
     // submission, and any other delayed job counts until its delay ended.
     private void AddScheduled(long createdMs, RunSummary run, RunActivity activity)
@@ -102,9 +106,7 @@ internal sealed class OverviewTally(long nowMs)
     {
         var key = (failure.Tool, failure.Code);
         if (!_failures.TryGetValue(key, out var group) && _failures.Count >= DistinctMax) return;
-        _failures[key] = group.Count > 0 && group.EndedMs >= endedMs
-            ? group with { Count = group.Count + 1 }
-            : (group.Count + 1, failure, endedMs);
+        _failures[key] = WouldShow(failure, endedMs) ? (group.Count + 1, failure, endedMs) : group with { Count = group.Count + 1 };
     }
 
     // Returns -1 for a time before the first slot. A future time, which another node's clock can produce, maps to the last slot.

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
@@ -12,22 +13,40 @@ internal sealed class DeclaredMarks
     /// <summary>The number of declarations from which a worker with another one is rejected. Every member stores all of them.</summary>
     public const int CountMax = 10_000;
 
-    public static readonly DeclaredMarks Empty = new(ImmutableDictionary<string, string>.Empty, 0);
+    public static readonly DeclaredMarks Empty = new(ImmutableDictionary<string, Handler>.Empty, 0, 0);
 
-    private readonly ImmutableDictionary<string, string> _pathsByTool;
+    private readonly ImmutableDictionary<string, Handler> _handlers;
 
-    private DeclaredMarks(ImmutableDictionary<string, string> pathsByTool, int count) => (_pathsByTool, Count) = (pathsByTool, count);
+    private DeclaredMarks(ImmutableDictionary<string, Handler> handlers, int count, ulong fingerprint) =>
+        (_handlers, Count, Fingerprint) = (handlers, count, fingerprint);
 
-    /// <summary>The number of declarations that have added a path.</summary>
+    /// <summary>The number of declarations that have added something.</summary>
     public int Count { get; }
 
-    public string Of(string tool) => _pathsByTool.GetValueOrDefault(tool, "");
+    /// <summary>A hash of all paths, which doesn't depend on the order of the declarations. It is 0 if there are none.</summary>
+    public ulong Fingerprint { get; }
+
+    /// <summary>The paths of all handlers together.</summary>
+    public string AllPaths => field ??= SensitivePaths.Join(_handlers.Values.SelectMany(static one => SensitivePaths.Split(one.Paths)));
+
+    public string Of(string tool) => _handlers.GetValueOrDefault(tool)?.Paths ?? "";
+
+    /// <summary>Returns whether a handler's result has marked members, or null if no worker has said so.</summary>
+    public bool? HasMarkedResult(string tool) => _handlers.GetValueOrDefault(tool)?.HasMarkedResult;
 
     /// <summary>Returns this instance if the declaration adds nothing.</summary>
     public DeclaredMarks With(MarkDeclaration declaration)
     {
-        var known = Of(declaration.Tool);
-        var paths = known == SensitivePaths.All ? known : SensitivePaths.Union(known, declaration.Paths);
-        return paths == known ? this : new(_pathsByTool.SetItem(declaration.Tool, paths), Count + 1);
+        var (tool, entries) = (declaration.Tool, SensitivePaths.Split(declaration.Paths).ToList());
+        var known = _handlers.GetValueOrDefault(tool) ?? new("", null);
+        var (isMarked, isUnmarked) = (entries.Remove(SensitivePaths.MarkedResult), entries.Remove(SensitivePaths.UnmarkedResult));
+        var handler = new Handler(
+            known.Paths == SensitivePaths.All ? known.Paths : SensitivePaths.Union(known.Paths, SensitivePaths.Join(entries)),
+            isMarked ? true : isUnmarked ? known.HasMarkedResult ?? false : known.HasMarkedResult);
+        return handler == known ? this : new(_handlers.SetItem(tool, handler), Count + 1, Fingerprint ^ HashOf(known) ^ HashOf(handler));
+
+        ulong HashOf(Handler one) => one.Paths.Length == 0 ? 0 : StableHash.Of(one.Paths, StableHash.Of(tool));
     }
+
+    private sealed record Handler(string Paths, bool? HasMarkedResult);
 }

@@ -39,7 +39,7 @@ internal sealed record InputCommand(string Namespace, WorkflowId Id, string Task
 
     /// <summary>
     /// If not null, the command asks only for what is needed to mask the task with this name, or the workflow if the name is empty. The
-    /// reply then has the sensitive paths as a header, and the start of the input if there are any paths.
+    /// reply then has the sensitive paths as a header. Its input has the values that they may match, or is empty if those are unknown.
     /// </summary>
     internal string? MaskedTask { get; init; }
 

@@ -107,6 +107,7 @@ internal sealed class ResponseMasker(IApiNode node, ServerCallContext context)
         _ when IsJson(field) => Encoding.UTF8.GetString(mask.HideInJson(Encoding.UTF8.GetBytes(text))),
         "message" or "stdout" or "stderr" or "output_error" or "blocked_message" => mask.HideInText(text),
         "text" when field.ContainingType == TaskLogEntry.Descriptor => mask.HideInText(text),
+        "summary" when mask.IsIncomplete => SensitiveCopies.Placeholder,
         "text" or "summary" or "input_summary" => mask.HideCopies(text),
         _ => text,
     };
@@ -137,7 +138,8 @@ internal sealed class ResponseMasker(IApiNode node, ServerCallContext context)
     {
         var command = new InputCommand(RequestText.NamespaceOf(@namespace, context), RequestText.IdOf(id), "", 0) { MaskedTask = task };
         var shown = await new CoreCalls(node).SendAsync<InputShown>(command, context).ConfigureAwait(false);
-        return SensitiveMask.Of(JobMapping.HeadersOf(shown.Headers).GetValueOrDefault(SensitivePaths.Header, ""), shown.Input.Span);
+        var paths = JobMapping.HeadersOf(shown.Headers).GetValueOrDefault(SensitivePaths.Header, "");
+        return paths.Length > 0 && shown.Input.IsEmpty ? SensitiveMask.Everything : SensitiveMask.Of(paths, shown.Input.Span);
     }
 
     private sealed class MaskingWriter<T>(ResponseMasker masker, IMessage request, IServerStreamWriter<T> responses)

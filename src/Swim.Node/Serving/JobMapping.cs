@@ -19,6 +19,9 @@ internal static class JobMapping
     private const int DelayDaysMax = 3_650;
     private const int HeaderNameLengthMax = 128;
 
+    // JSON needs six bytes for a control character, so thousands of them would leave no room for inherited labels.
+    private const int HeaderControlCharactersMax = 1_024;
+
     /// <summary>Returns the options of a submission, or null if it has none.</summary>
     public static SubmissionOptions? OptionsOf(SubmitWorkflowRequest request, ApiCall? caller)
     {
@@ -152,6 +155,9 @@ internal static class JobMapping
                 + $"{SubmissionOptions.HeaderBytesMax} bytes together. Pass large values as arguments.");
         }
 
+        if (json.Length > HeaderControlCharactersMax
+            && pairs.Sum(static header => header.Value.Count(char.IsControl)) > HeaderControlCharactersMax)
+            throw ApiErrors.Invalid($"Headers can have {HeaderControlCharactersMax} control characters. Encode binary values as Base64.");
         if (Array.Find(pairs, static header => !IsHeaderName(header.Key)).Key is { } invalidName)
             throw ApiErrors.Invalid(
                 $"The header '{DocumentPath.Shorten(invalidName)}' needs a name of 1 to {HeaderNameLengthMax} characters in one line.");

@@ -93,6 +93,65 @@ public sealed class DeclaredMarkTests
         Assert.DoesNotContain("7q7", stored);
     }
 
+    [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
+    public async Task A_job_that_was_archived_before_its_parameter_was_marked_is_masked_in_lists_and_searches()
+    {
+        await using var node = await MaskingNode.StartAsync(static swim => swim.AddTasks<Unmarked>());
+        var id = (await node.Client.EnqueueAsync<Unmarked>(u => u.Reject(_marker, "ada"))).Id;
+        await node.Client.Workflow(id).EndAsync().WaitAsync(MaskingNode.Timeout);
+
+        // A node archives only once it holds enough data.
+        await EnqueueAsync(node, "vault:store", $$"""{"text":"{{new string('x', 100_000)}}"}""");
+        await MaskingNode.UntilAsync(() => node.HasArchivedAsync(2));
+        Assert.Equal((1, 1), (await CountAsync(new() { Search = _marker }), await CountAsync(new() { Error = _marker })));
+
+        await node.DeployAsync(static swim => swim.AddTasks<Vault>());
+        await MaskingNode.UntilAsync(async () => await CountAsync(new() { Search = _marker }) == 0);
+
+        Assert.Equal((1, 0), (await CountAsync(new() { Search = "ada" }), await CountAsync(new() { Error = _marker })));
+        AssertMasked((await node.Client.ListAsync(new() { Details = true })).ToString(), "ada", "Rejected ***");
+        AssertMasked(await node.GetAsync("/v1/overview"), "Rejected ***");
+
+        async Task<int> CountAsync(V1.ListWorkflowsRequest request) => (await node.Client.ListAsync(request)).Workflows.Count;
+    }
+
+    [Fact]
+    [Trait("Speed", "Long")]
+    public async Task Only_a_marked_result_holds_back_the_log_and_the_progress_message()
+    {
+        await using var node = await MaskingNode.StartAsync(static swim => swim.AddTasks<Vault>());
+        var reversed = new string([.. _marker.Reverse()]);
+        var renewing = await EnqueueAsync(node, "vault:renew", $$"""{"secret":"old-one","reversed":"{{reversed}}"}""");
+        var optional = await EnqueueAsync(node, "vault:optional", """{"ticket":null}""");
+
+        await MaskingNode.UntilAsync(async () => (await ShownAsync(optional)) is var shown && shown.Contains("Using none")
+            && shown.Contains("Half done"));
+        await MaskingNode.UntilAsync(async () => (await ShownAsync(renewing)).Contains(SensitiveRemnants.Withheld));
+        AssertMasked(await ShownAsync(renewing));
+
+        async Task<string> ShownAsync(string id) =>
+            $"{(await node.Client.GetAsync(id)).Tasks} {await node.SwimAsync("logs", id)}";
+    }
+
+    [Theory, InlineData(300, 10, "Got ***"), InlineData(1, 100_000, "Got ***"), InlineData(6, 900_000, SensitiveRemnants.Withheld)]
+    [Trait("Speed", "Long")]
+    public async Task An_error_never_quotes_a_marked_result_of_a_large_run(int steps, int length, string expected)
+    {
+        await using var node = await MaskingNode.StartAsync(static swim => swim.AddTasks<Vault>());
+        var names = Enumerable.Range(0, steps).Select(static step => $"f{step}").ToList();
+        var fillers = names.Select(name => $"{{ id: {name}, tool: 'vault:fill', arguments: {{ length: {length} }} }},");
+        var run = await node.Client.StartAsync($$"""
+            tasks: [{{string.Concat(fillers)}}
+              { id: y, tool: 'vault:bulky', depends_on: [{{string.Join(',', names)}}],
+                arguments: { reversed: '{{new string([.. _marker.Reverse()])}}', length: {{length}} } },
+              { id: z, tool: 'builtin:fail', arguments: { code: BAD, message: 'Got $OUTPUT[y].ticket.secret' } }]
+            """);
+        var ended = await run.EndAsync().WaitAsync(MaskingNode.Timeout);
+
+        AssertMasked(ended.Tasks.Single(static task => task.Id == "z").Error.Message, expected);
+    }
+
     [Theory, InlineData(""), InlineData("$"), InlineData("a\nb"), InlineData(null)]
     public void An_invalid_or_oversized_declaration_is_rejected(string? entry)
     {
@@ -131,8 +190,43 @@ public sealed class DeclaredMarkTests
 
     public sealed record Ticket([SwimSensitive] string Secret);
 
+    public sealed record Bulky(string Filler, Ticket Ticket);
+
+    public sealed class Unmarked
+    {
+        [SwimTask("vault:reject", Attempts = 1)]
+        public void Reject(string resetToken, string user) => new Vault().Reject(resetToken, user);
+
+        [SwimTask("vault:store")]
+        public void Store(string text) => ArgumentException.ThrowIfNullOrEmpty(text);
+    }
+
     public sealed class Vault
     {
+        [SwimTask("vault:fill")]
+        public string Fill(int length) => new('x', length);
+
+        [SwimTask("vault:bulky")]
+        public Bulky IssueBulky(string reversed, int length) => new(Fill(length), new(new([.. reversed.Reverse()])));
+
+        [SwimTask("vault:renew")]
+        public async Task<Ticket> RenewAsync([SwimSensitive] string secret, string reversed, TaskContext context)
+        {
+            var ticket = new Ticket(new([.. reversed.Reverse()]));
+            LogValue(context.Logger, ticket.Secret, null);
+            context.ReportProgress(0.5, $"Replacing {secret} with {ticket.Secret}");
+            await Task.Delay(Timeout.Infinite, context.CancellationToken);
+            return ticket;
+        }
+
+        [SwimTask("vault:optional")]
+        public Task UseAsync(TaskContext context, Ticket? ticket = null)
+        {
+            LogValue(context.Logger, ticket?.Secret ?? "none", null);
+            context.ReportProgress(0.5, "Half done");
+            return Task.Delay(Timeout.Infinite, context.CancellationToken);
+        }
+
         [SwimTask("vault:reject", Attempts = 1)]
         public void Reject([SwimSensitive] string resetToken, string user = "") =>
             throw new IOException($"Rejected {resetToken.ToUpperInvariant()} of {user}");

@@ -41,6 +41,8 @@ public sealed class SensitiveMaskTests
     [InlineData("swim", """{"swim":"swim","swim-value":1}""", """{"swim":"***","swim-value":1}""")]
     [InlineData("a[0];b", """{"a[0];b":1,"c":2}""", """{"a[0];b":"***","c":2}""")]
     [InlineData("reset_token", """{"resetToken":1,"reset-token":2,"token":3}""", """{"resetToken":"***","reset-token":"***","token":3}""")]
+    [InlineData("p", """{"a":"cvv=737;","b":"7370","p":737}""", """{"a":"***","b":"7370","p":"***"}""")]
+    [InlineData("p", """{"a":"Basic YWRhOmh1bnRlcjI=","p":"hunter2"}""", """{"a":"***","p":"***"}""")]
     [InlineData("x", "17", "17")]
     [InlineData("x", "", "")]
     public void Marked_members_and_copies_of_their_values_are_replaced(string paths, string json, string expected) =>
@@ -148,6 +150,30 @@ public sealed class SensitiveMaskTests
     public void Text_is_withheld_if_a_value_may_remain_in_it(string value, string text, string? expected) => Assert.Equal(
         expected ?? SensitiveRemnants.Withheld,
         SensitiveMask.Of("p", JsonSerializer.SerializeToUtf8Bytes(new { p = value }))!.HideInText(text));
+
+    [Theory, InlineData(""), InlineData("a"), InlineData("a:"), InlineData("ada:")]
+    public void Text_with_an_encoded_value_is_withheld(string prefix)
+    {
+        var mask = SensitiveMask.Of("p", """{"p":"s?>~é??>>"}"""u8)!;
+        var bytes = Encoding.UTF8.GetBytes($"{prefix}s?>~é??>>!");
+        var base64 = Convert.ToBase64String(bytes);
+        string[] forms =
+        [
+            base64, Uri.EscapeDataString(base64), JsonSerializer.Serialize(base64), System.Buffers.Text.Base64Url.EncodeToString(bytes),
+            Convert.ToHexStringLower(bytes), BitConverter.ToString(bytes),
+        ];
+
+        Assert.All(forms, form => Assert.Equal(SensitiveRemnants.Withheld, mask.HideInText($"Got {form}.")));
+        Assert.Equal("Got b3RoZXI=.", mask.HideInText("Got b3RoZXI=."));
+    }
+
+    [Fact]
+    public void A_copy_of_a_value_that_is_not_remembered_is_masked()
+    {
+        var json = JsonSerializer.Serialize(new { copy = "card-1150", p = Enumerable.Range(1_000, 300).Select(one => $"card-{one}") });
+
+        Assert.Equal("""{"copy":"***","p":"***"}""", Hide("p", json));
+    }
 
     [Theory, InlineData(257, 5), InlineData(1, 8_193)]
     public void All_text_is_withheld_if_the_values_are_too_many_or_too_large(int count, int length)

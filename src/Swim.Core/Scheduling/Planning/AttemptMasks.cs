@@ -34,9 +34,10 @@ internal static class AttemptMasks
     public static AttemptNotes Hide(WorkflowCells cells, AttemptNotes notes) =>
         notes.Entries.Count > 0 && Of(cells, notes.Attempt, ArgumentBytesMax) is { } mask ? Hide(mask, notes) : notes;
 
+    /// <summary>Masks a progress message. It is withheld if it may quote a value that only the result will identify.</summary>
     public static TaskProgress Hide(WorkflowCells cells, AttemptId attempt, TaskProgress progress) =>
         progress.Message.Length > 0 && Of(cells, attempt, ProgressArgumentBytesMax) is { } mask
-            ? progress with { Message = mask.HideInText(progress.Message) }
+            ? progress with { Message = MayLogResult(cells, attempt) ? SensitiveRemnants.Withheld : mask.HideInText(progress.Message) }
             : progress;
 
     public static List<LogEntry> Hide(SensitiveMask mask, IEnumerable<LogEntry> entries) =>
@@ -47,25 +48,36 @@ internal static class AttemptMasks
         SensitiveMask.Of(RunMasks.PathsOf(cells), output.Span) is { HasValues: true } mask ? mask : null;
 
     /// <summary>
-    /// Returns true if the handler declares a path that its arguments don't have. Its log may then contain a value that only the result
-    /// will identify.
+    /// Returns true if the handler's result may have marked members. Its log may then contain a value that only the result will identify.
+    /// Unless the worker has said so, that is assumed if the handler declares a path that its arguments don't have.
     /// </summary>
     public static bool MayLogResult(WorkflowCells cells, AttemptId attempt)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
         if (task.IsReplayed || RunMasks.DeclaredFor(cells, task.Tool) is not { Length: > 0 } paths) return false;
-        return ArgumentsOf(cells, attempt, ProgressArgumentBytesMax) is not { } arguments
-            || Array.Exists(SensitivePaths.Split(paths), path => !SensitiveMask.Of(path, arguments.Span)!.HasValues);
+        if (cells.OwningBucket!.Resources.Marks!.Current.HasMarkedResult(task.Tool) is { } isMarked) return isMarked;
+        if (ArgumentsOf(cells, attempt, ProgressArgumentBytesMax) is not { } arguments) return true;
+
+        // A member that is null is present too, but a mask would leave it as it is.
+        var json = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(arguments.Span).Replace("\":null", "\":0", StringComparison.Ordinal));
+        return Array.Exists(
+            SensitivePaths.Split(paths),
+            path => path == SensitivePaths.All || SensitiveMask.Of(path, [])!.HideInJson(json).AsSpan().SequenceEqual(json));
     }
 
     private static SensitiveMask? Of(WorkflowCells cells, AttemptId attempt, int bytesMax)
     {
-        if (RunMasks.OfAllValues(cells) is not { } mask) return null;
+        if (RunMasks.PathsOf(cells) is not { Length: > 0 } paths) return null;
         if (ArgumentsOf(cells, attempt, bytesMax) is not { } arguments) return SensitiveMask.Everything;
-        mask = mask.WithValuesIn(arguments.Span);
+        var task = cells.Definition!.Tasks[attempt.Task];
+
+        // A job has few values, and a workflow method sees more than its arguments.
+        var mask = task.IsReplayed || (task.Id == JobConventions.TaskId && cells.Lineage is null)
+            ? RunMasks.OfAllValues(cells)!.WithValuesIn(arguments.Span)
+            : RunMasks.OfStep(cells, paths, arguments.Span);
 
         // Any argument of a step may be a copy of a value that the mask doesn't know.
-        return cells.Definition!.Tasks[attempt.Task].Id == JobConventions.TaskId ? mask : mask.WithPossibleCopies(arguments.Span);
+        return task.Id == JobConventions.TaskId ? mask : mask.WithPossibleCopies(arguments.Span);
     }
 
     private static ReadOnlyMemory<byte>? ArgumentsOf(WorkflowCells cells, AttemptId attempt, int bytesMax)

@@ -1,5 +1,6 @@
 using System.Text;
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 using Swim.Core.State;
 
 namespace Swim.Core.Workflows;
@@ -18,6 +19,11 @@ internal static class InheritedLabels
     /// </summary>
     public const int BytesMax = LabelRules.BytesMax + (2 * LabelRules.CountMax);
 
+    // Error: TOO_MANY_LABELS (request)
+    // Remedy: Remove or shorten labels of the new run, or of the run that it inherits from.
+    /// <summary>A run's own labels and those that it inherits exceed the limits together.</summary>
+    public const string TooManyCode = "TOO_MANY_LABELS";
+
     private static readonly byte[] HeaderBytes = Encoding.UTF8.GetBytes(Header);
 
     /// <summary>Returns a workflow's own labels, and the inherited labels with other names as far as the limits allow.</summary>
@@ -32,11 +38,24 @@ internal static class InheritedLabels
     /// <summary>Adds the labels of the sender's top-level workflow to headers, and overrides any labels with the same names.</summary>
     public static ReadOnlyMemory<byte> AddTo(ReadOnlyMemory<byte> headers, WorkflowCells? sender)
     {
-        if (sender?.Root is not { Definition: { } definition } root || Merge(definition.Labels, root) is not [_, ..] all
-            || !all.Any(IsInheritable))
-            return headers;
-        var labels = WithinLimits(all.Where(IsInheritable).Concat(Parse(headers)));
+        if (InheritableOf(sender) is not [_, ..] inherited) return headers;
+        var labels = WithinLimits(inherited.Concat(Parse(headers)));
         return StepHeaders.With(headers, Header, string.Join('\n', labels)) ?? headers;
+    }
+
+    /// <summary>Rejects a submission that would lose an inherited label, because an erasure by that label would then miss it.</summary>
+    public static Refused? Validate(SubmitCommand submit, CellStore store)
+    {
+        if (submit.Options is not { } options || (options.After is null && !MayBeIn(options.Headers))) return null;
+        if (!store.System.Level.IsActive(ClusterVersion.V7)) return null;
+        var ofParent = InheritableOf(options.After is { } parent ? store.Find(parent) : null);
+        var inherited = ofParent.Concat(Parse(options.Headers)).DistinctBy(NameOf).ToList();
+        if (inherited.Count == 0) return null;
+        var all = (store.ParseDefinition(submit.Definition)?.Labels ?? []).Concat(inherited).DistinctBy(NameOf).ToList();
+        return WithinLimits(all).Count == all.Count ? null : new Refused(
+            RefusalReason.FailedPrecondition, TooManyCode,
+            $"A workflow can have {LabelRules.CountMax} labels of {LabelRules.BytesMax} bytes together, and this one also inherits "
+            + $"{inherited.Count} from the work that it follows. Remove or shorten some.");
     }
 
     /// <summary>Returns the headers without any inherited labels.</summary>
@@ -50,6 +69,11 @@ internal static class InheritedLabels
         var headers = AddTo(own, sender);
         return headers.Equals(own) ? options : (options ?? new SubmissionOptions()) with { Headers = headers };
     }
+
+    private static string[] InheritableOf(WorkflowCells? sender) =>
+        sender?.Root is { Definition: { } definition } root && Merge(definition.Labels, root) is [_, ..] all
+            ? [.. all.Where(IsInheritable)]
+            : [];
 
     // Keeps the first label with each name, as long as it fits.
     private static List<string> WithinLimits(IEnumerable<string> candidates)

@@ -35,7 +35,7 @@ internal sealed class ResolvedTaskOptions
         Limits = declared is not null ? WithDeclared(declared)
             : NeedsNoResolution(task.Scheduling.Limits) ? task.Scheduling.Limits
             : [.. Sort(task.Scheduling.Limits.Select(Resolve))];
-        if (MayHaveValuesInKeys() && RunMasks.OfAllValues(cells) is { } mask) Limits = [.. Limits.Select(limit => Hide(limit, mask))];
+        if (MayHaveValuesInKeys() && RunMasks.OfSmallRun(cells) is { } mask) Limits = [.. Limits.Select(limit => Hide(limit, mask))];
 
         // Throttles come last. Otherwise, tasks that wait for a narrower limit would hold all permits of their pool.
         if (throttles.Length > 0) Limits = [.. Limits.Where(limit => !throttles.Any(throttle => throttle.Key == limit.Key)), .. throttles];

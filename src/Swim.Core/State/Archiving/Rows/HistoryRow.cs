@@ -58,6 +58,7 @@ internal readonly record struct HistoryRow(
             AddedTaskCount = summary.Added.Tasks,
             DelayMs = Math.Max(0, summary.DelayEndMs - cells.Created.PhysicalMs),
             Values = SearchCandidate.Of(position, cells, summary).ValuesBeyond(brief?.Input ?? ""),
+            MarksFingerprint = cells.OwningBucket!.Resources.Marks?.Current.Fingerprint ?? 0,
         };
         return new HistoryRow(
             new RunKind(summary.Namespace, summary.Name, summary.Outcome, cells.Lineage is not null),
@@ -117,7 +118,11 @@ internal sealed record RowDetails(int Tasks, int FinishedTasks, int FailedTasks,
         .Then(
             static row => row.Values is not null,
             static (ref to, row) => to.Write(row.Values),
-            static (ref from, row) => row with { Values = from.ReadText() });
+            static (ref from, row) => row with { Values = from.ReadText() })
+        .Then(
+            static row => row.MarksFingerprint != 0,
+            static (ref to, row) => to.Write(row.MarksFingerprint),
+            static (ref from, row) => row with { MarksFingerprint = from.ReadUInt64() });
 
     /// <summary>The distinct errors of the workflow's tasks and their children. The list is empty if the workflow succeeded.</summary>
     public IReadOnlyList<(string Code, string Message)> Errors { get; init; } = [];
@@ -136,6 +141,9 @@ internal sealed record RowDetails(int Tasks, int FinishedTasks, int FailedTasks,
 
     /// <summary>The <see cref="SearchableValues"/>. The value is null if release 0.6 or an earlier one wrote the row.</summary>
     public string? Values { get; init; }
+
+    /// <summary>The <see cref="DeclaredMarks.Fingerprint"/> of the marks with which the row's text was masked.</summary>
+    public ulong MarksFingerprint { get; init; }
 
     public static RowDetails Read(ref MessagePackReader reader) => Form.Read(ref reader);
 

@@ -1,4 +1,5 @@
 using Swim.Core.Api;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
@@ -9,30 +10,31 @@ namespace Swim.Core.State;
 /// history files. It counts only <c>ServedBuckets</c>, the buckets for which this node answers. The core must not touch the tally until the
 /// job has finished.
 /// </summary>
-internal sealed record ArchiveCountJob(string Namespace, BucketSet ServedBuckets, IReadOnlyList<FileSnapshot> Files, OverviewTally Tally)
+internal sealed record ArchiveCountJob(
+    string Namespace, BucketSet ServedBuckets, IReadOnlyList<FileSnapshot> Files, DeclaredMarks Marks, OverviewTally Tally)
     : HistoryJob<ArchiveCountResult>
 {
     public override HistoryLane Lane => HistoryLane.Searches;
 
     protected override ArchiveCountResult Execute(HistoryDisk disk)
     {
-        var rows = 0L;
+        var (rows, masker) = (0L, new ArchivedRowMasker(disk, Marks));
         foreach (var file in Files.Where(file => file.File.Table!.Buckets.Overlaps(ServedBuckets)))
         {
             if (rows > ArchiveSearchJob.RowsMax) return new ArchiveCountResult(null);
-            rows += Count(disk, file);
+            rows += Count(disk, file, masker);
         }
 
         return new ArchiveCountResult(rows);
     }
 
     // An unreadable file is skipped, because an incomplete overview is more useful than none.
-    private int Count(HistoryDisk disk, FileSnapshot file)
+    private int Count(HistoryDisk disk, FileSnapshot file, ArchivedRowMasker masker)
     {
         try
         {
-            return Count(new RowReader(disk, file, SectionKind.Unsuccessful), isFailureSection: true)
-                + Count(new RowReader(disk, file, SectionKind.Succeeded), isFailureSection: false);
+            return Count(new RowReader(disk, file, SectionKind.Unsuccessful), masker, isFailureSection: true)
+                + Count(new RowReader(disk, file, SectionKind.Succeeded), masker, isFailureSection: false);
         }
         catch (UnreadableHistoryException)
         {
@@ -42,7 +44,7 @@ internal sealed record ArchiveCountJob(string Namespace, BucketSet ServedBuckets
 
     // Returns the number of rows read. Unsuccessful workflows count for as long as they are retained, and successes only while they are
     // recent. A row's kind is its namespace, name and state.
-    private int Count(RowReader reader, bool isFailureSection)
+    private int Count(RowReader reader, ArchivedRowMasker masker, bool isFailureSection)
     {
         if (reader.IsEmpty) return 0;
         var namespaces = reader.Kinds.Select(static kind => kind.Namespace).ToHashSet();
@@ -56,8 +58,10 @@ internal sealed record ArchiveCountJob(string Namespace, BucketSet ServedBuckets
             {
                 DelayEndMs = DelayEndOf(row),
             };
-            var failure = isFailureSection ? row.ReadDetails().Failure : null;
-            Tally.Add(row.ListPosition.Created.PhysicalMs, summary, failure, ConcernFinder.OfState(row.Kind.State));
+            var details = isFailureSection ? row.ReadDetails() : null;
+            if (details?.Failure is { } failure && Tally.WouldShow(failure, row.FinishedMs))
+                details = masker.Hide(reader.File, row, details);
+            Tally.Add(row.ListPosition.Created.PhysicalMs, summary, details?.Failure, ConcernFinder.OfState(row.Kind.State));
         }
 
         return reader.RowsRead;

@@ -10,7 +10,7 @@ namespace Swim.Core.State;
 /// Each history file has a section of summary rows for successful workflows, and another for the rest. The job reads the sections newest
 /// first, and skips those whose times, buckets, kinds (namespace, name and state) or labels rule out a match.
 /// </summary>
-internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBuckets, IReadOnlyList<FileSnapshot> Files)
+internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBuckets, IReadOnlyList<FileSnapshot> Files, DeclaredMarks Marks)
     : HistoryJob<ArchiveSearchResult>
 {
     /// <summary>A job gives up after this many rows, which take about as long to read as a list's timeout.</summary>
@@ -67,10 +67,11 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
     {
         var readers = ReadersOf(disk).OrderByDescending(static reader => reader.Section.NewestByBlock[0]);
         var (matches, damagedFiles, rows) = (new SortedList<ListPlace, WorkflowSummary>(), new List<HistoryFile>(), 0L);
+        var masker = new ArchivedRowMasker(disk, Marks);
         foreach (var reader in readers.TakeWhile(reader => !IsPastPage(new ListPlace(reader.Section.NewestByBlock[0], default), matches)))
         {
             if (rows > RowsMax) return new ArchiveSearchResult(null, damagedFiles);
-            if (!TrySearch(reader, matches)) damagedFiles.Add(reader.File);
+            if (!TrySearch(reader, masker, matches)) damagedFiles.Add(reader.File);
             rows += reader.RowsRead;
         }
 
@@ -123,7 +124,7 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
     private bool MayMatch(RowReader reader) =>
         reader.Kinds.Any(kind => List.Matches(kind)) && reader.MayHaveLabels(List.Search?.Labels ?? []);
 
-    private bool TrySearch(RowReader reader, SortedList<ListPlace, WorkflowSummary> matches)
+    private bool TrySearch(RowReader reader, ArchivedRowMasker masker, SortedList<ListPlace, WorkflowSummary> matches)
     {
         try
         {
@@ -135,7 +136,8 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
             var rows = reader.ReadRows(
                 ServedBuckets, Newest, first => IsPastPage(new ListPlace(first, default), matches),
                 canSkipBlocks ? block => Text!.MayBeIn(block) : null);
-            foreach (var row in rows.TakeWhile(row => !IsPastPage(row.ListPosition, matches))) AddIfMatch(row, matches);
+            foreach (var row in rows.TakeWhile(row => !IsPastPage(row.ListPosition, matches)))
+                AddIfMatch(reader.File, row, masker, matches);
             return true;
         }
         catch (UnreadableHistoryException)
@@ -150,7 +152,7 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
     private bool IsPastPage(ListPlace position, SortedList<ListPlace, WorkflowSummary> matches) =>
         IsPastEnd(position) || (matches.Count > List.Limit && position > matches.GetKeyAtIndex(List.Limit));
 
-    private void AddIfMatch(in HistoryRow row, SortedList<ListPlace, WorkflowSummary> matches)
+    private void AddIfMatch(HistoryFile file, in HistoryRow row, ArchivedRowMasker masker, SortedList<ListPlace, WorkflowSummary> matches)
     {
         if (!MatchesOutline(row)) return;
         var text = EntryMatches.Contains(row.ListPosition) ? null : Text;
@@ -159,6 +161,15 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
         if (!MatchesDetails(row, details)) return;
         var (key, labels) = (details.Brief?.Key ?? "", details.Facts?.Labels ?? []);
         if (text?.Matches(row.Kind.Name, key, labels, details.Brief?.Input ?? "", details.Values ?? "") == false) return;
+
+        // Only a row that matches as it is stored pays for masking. It must then match again without its hidden text.
+        var usesText = List.WithDetails || Text is not null || List.Search?.Error.Length > 0;
+        if (usesText && masker.Hide(file, row, details) is var masked && !ReferenceEquals(masked, details))
+        {
+            details = masked;
+            if (!MatchesDetails(row, details)) return;
+            if (Text?.Matches(row.Kind.Name, key, labels, details.Brief?.Input ?? "", details.Values ?? "") == false) return;
+        }
 
         // The workflow has finished, so all of its generated helper tasks have finished too.
         var added = new AddedTaskCount(details.AddedTaskCount, details.AddedTaskCount);

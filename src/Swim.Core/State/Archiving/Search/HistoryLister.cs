@@ -96,7 +96,7 @@ internal sealed class HistoryLister(
         PageReply? AddArchived(OverviewCache.Scan count, List<FileSnapshot>? files)
         {
             if (files is null) return CacheOverview(count, 0);
-            var job = new ArchiveCountJob(overview.Namespace, served, files, count.Tally);
+            var job = new ArchiveCountJob(overview.Namespace, served, files, store.System.Marks.Current, count.Tally);
             return TrySearch(job, result => onCompleted(result?.Rows is { } rows ? CacheOverview(count, rows) : null))
                 ? null
                 : AllMissingPage(overview);
@@ -112,7 +112,7 @@ internal sealed class HistoryLister(
     {
         var slice = new SearchSlice(lister, list, served, turn.Settings.WorkflowsPerStep * CandidatesFactor);
         ListPlace? memoryEnd = scans.TryCompleteNow(slice, list.After) && !slice.IsFull ? null : slice.Last;
-        var archive = new ArchiveSearchJob(list, served, SnapshotFilesFor(list) ?? []);
+        var archive = new ArchiveSearchJob(list, served, SnapshotFilesFor(list) ?? [], store.System.Marks.Current);
         var job = new TextSearchJob(archive, slice.Candidates, memoryEnd, turn.Settings.WorkflowsPerStep * BlocksFactor);
         return TrySearch(job, OnSearched) ? null : AllMissingPage(list);
 
@@ -144,7 +144,7 @@ internal sealed class HistoryLister(
         ListCommand list, BucketSet served, Listed inMemory, List<FileSnapshot>? files, Action<PageReply?> onCompleted)
     {
         if (files is null) return inMemory;
-        var job = new ArchiveSearchJob(list, served, files);
+        var job = new ArchiveSearchJob(list, served, files, store.System.Marks.Current);
         return TrySearch(job, searchResult => onCompleted(searchResult is null ? null : MergeResults(list, served, inMemory, searchResult)))
             ? null
             : AllMissingPage(list);

@@ -11,9 +11,14 @@ namespace Swim.Core.Workflows;
 /// </summary>
 internal static class RunMasks
 {
-    // How much is examined besides the input of the top-level workflow, so that the cost doesn't grow with the size of a run.
-    private const int SourcesMax = 256;
-    private const int SourceBytesMax = 64 << 10;
+    // How much is examined, so that the cost doesn't grow with the size of a run. The quick limit is for work that every task causes.
+    private const int BytesMax = 4 << 20;
+    private const int QuickBytesMax = 128 << 10;
+
+    // What each input, result or signal costs in addition to its size.
+    private const int SourceBytes = 256;
+
+    private const int DescendantsMax = 1_024;
 
     /// <summary>
     /// Returns a mask that knows only the start of the top-level workflow's input, so that a list can afford one for each row. Returns null
@@ -25,43 +30,59 @@ internal static class RunMasks
         return paths.Length == 0 ? null : SensitiveMask.OfStart(paths, RootInputOf(cells).Span);
     }
 
-    /// <summary>Returns a mask that knows the values in <see cref="ValuesOf"/>, or null if nothing is marked.</summary>
-    public static SensitiveMask? OfAllValues(WorkflowCells cells) =>
-        PathsOf(cells) is { Length: > 0 } paths ? SensitiveMask.Of(paths, ValuesOf(cells)) : null;
+    /// <summary>
+    /// Returns a mask for any text of a workflow, or null if nothing is marked. It withholds all text if the run is too large to examine.
+    /// </summary>
+    public static SensitiveMask? OfAllValues(WorkflowCells cells)
+    {
+        if (PathsOf(cells) is not { Length: > 0 } paths) return null;
+
+        // A step that calls a handler can quote only its own arguments.
+        if (cells is { Lineage: not null, Definition.Kind: WorkflowKind.Job, Submission.Input.Length: <= QuickBytesMax, Input: { } input })
+            return OfStep(cells, paths, input.Span);
+        return ValuesOf(cells, paths) is { } values ? SensitiveMask.Of(paths, values) : SensitiveMask.Everything;
+    }
+
+    /// <summary>Like <see cref="OfAllValues"/>, but cheap enough for every task, so it gives up on smaller runs.</summary>
+    public static SensitiveMask? OfSmallRun(WorkflowCells cells) => PathsOf(cells) is not { Length: > 0 } paths ? null
+        : ValuesOf(cells, paths, QuickBytesMax) is (var values, true) ? SensitiveMask.Of(paths, values)
+        : SensitiveMask.Everything;
 
     /// <summary>
-    /// Returns a JSON array of the inputs, results and signals that a workflow's tasks may have seen. It ends with the first chunk of the
-    /// top-level workflow's input, so it is truncated if that input is larger.
+    /// Returns a mask for the text of a step with these arguments. If the run has too many values to tell which arguments are copies of
+    /// marked ones, all of them count as marked.
     /// </summary>
-    public static byte[] ValuesOf(WorkflowCells cells)
-    {
-        var json = new ArrayBufferWriter<byte>();
-        json.Write("["u8);
-        foreach (var source in cells.SelfAndAncestors().SelectMany(SourcesOf).Take(SourcesMax))
-        {
-            if (source is not { IsEmpty: false } value || json.WrittenCount + value.Length > SourceBytesMax) continue;
-            json.Write(value.Span);
-            json.Write(","u8);
-        }
+    public static SensitiveMask OfStep(WorkflowCells cells, string paths, ReadOnlySpan<byte> arguments) =>
+        ValuesOf(cells, paths, QuickBytesMax) is (var values, true) && SensitiveMask.Of(paths, values) is { IsIncomplete: false } mask
+            ? mask.WithValuesIn(arguments)
+            : SensitiveMask.Of(paths, [])!.WithAllValuesIn(arguments);
 
-        json.Write(RootInputOf(cells).Span);
-        json.Write(" "u8);
-        cells.OwningBucket!.Budget.Spend(json.WrittenCount);
-        return json.WrittenSpan.ToArray();
-    }
+    /// <summary>
+    /// Returns a JSON array of the inputs, results and signals that a workflow's tasks may have seen, and that may have marked members.
+    /// Returns null if the run is too large to examine, or if some of them haven't arrived.
+    /// </summary>
+    public static byte[]? ValuesOf(WorkflowCells cells, string paths) =>
+        ValuesOf(cells, paths, BytesMax) is (var values, true) ? values : null;
 
     /// <summary>Returns the paths that workers have declared for a handler.</summary>
     public static string DeclaredFor(WorkflowCells cells, string tool) => cells.OwningBucket!.Resources.Marks?.Current.Of(tool) ?? "";
 
-    /// <summary>Returns the paths of a workflow and of its first descendants, whose handlers may mark results that it shows.</summary>
-    public static string PathsWithDescendants(WorkflowCells cells) => cells.OwningBucket!.Resources.Marks is { Current.Count: > 0 }
-        ? DescendantsOf(cells).Take(SourcesMax).Select(OwnPathsOf).Aggregate(PathsOf(cells), SensitivePaths.Union)
-        : PathsOf(cells);
+    /// <summary>
+    /// Returns the paths of a workflow and of its descendants, whose handlers may mark results that it shows. If there are too many
+    /// descendants to visit, the paths of all handlers stand in for those of the rest.
+    /// </summary>
+    public static string PathsWithDescendants(WorkflowCells cells)
+    {
+        if (cells.OwningBucket!.Resources.Marks?.Current is not { Count: > 0 } marks) return PathsOf(cells);
+        var lists = DescendantsOf(cells).Take(DescendantsMax + 1).Select(OwnPathsOf).ToList();
+        if (lists.Count > DescendantsMax) lists.Add(marks.AllPaths);
+        return lists.Distinct().Aggregate(PathsOf(cells), SensitivePaths.Union);
+    }
 
     /// <summary>Masks a failure's message, which may have been stored before the run had its marks.</summary>
     [return: NotNullIfNotNull(nameof(failure))]
     public static RunFailure? Hide(WorkflowCells cells, RunFailure? failure) =>
-        failure is not null && Of(cells) is { } mask ? failure with { Message = mask.HideInText(failure.Message) } : failure;
+        failure is not null && OfStoredErrors(cells) is { } mask ? failure with { Message = mask.HideInText(failure.Message) } : failure;
 
     /// <summary>Masks the messages of errors. It builds the mask only if there is a message.</summary>
     public static IEnumerable<(string Code, string Message)> Hide(WorkflowCells cells, IEnumerable<(string Code, string Message)> errors)
@@ -70,7 +91,7 @@ internal static class RunMasks
         var isBuilt = false;
         foreach (var (code, message) in errors)
         {
-            if (!isBuilt && message.Length > 0) (mask, isBuilt) = (Of(cells), true);
+            if (!isBuilt && message.Length > 0) (mask, isBuilt) = (OfStoredErrors(cells), true);
             yield return (code, mask?.HideInText(message) ?? message);
         }
     }
@@ -104,25 +125,56 @@ internal static class RunMasks
             : paths;
     }
 
-    private static IEnumerable<WorkflowCells> DescendantsOf(WorkflowCells cells) => cells.OfKind(CellKind.Status)
-        .Where(static cell => cell.Status.IsControl).Select(cell => cells.ChildOf((int)cell.Key.Subkey.A)).OfType<WorkflowCells>()
-        .Concat(cells.StepChildren()).SelectMany(static child => DescendantsOf(child).Prepend(child));
+    private static IEnumerable<WorkflowCells> DescendantsOf(WorkflowCells cells) => DerivedRun.Of(cells).IsIdleJob
+        ? []
+        : cells.OfKind(CellKind.Status)
+            .Where(static cell => cell.Status.IsControl).Select(cell => cells.ChildOf((int)cell.Key.Subkey.A)).OfType<WorkflowCells>()
+            .Concat(cells.StepChildren()).SelectMany(static child => DescendantsOf(child).Prepend(child));
 
-    // A value that is larger than a chunk is left out.
-    private static IEnumerable<ReadOnlyMemory<byte>?> SourcesOf(WorkflowCells run)
+    // A list calls this for each failed row, so it examines more than the start of the input only if a step's handler adds marks.
+    private static SensitiveMask? OfStoredErrors(WorkflowCells cells) =>
+        PathsWithDescendants(cells) is { Length: > 0 } paths && paths != PathsOf(cells)
+            ? Of(cells, morePaths: paths)!.WithValuesIn(ValuesOf(cells, paths, QuickBytesMax).Json)
+            : Of(cells);
+
+    private static (byte[] Json, bool IsComplete) ValuesOf(WorkflowCells cells, string paths, int bytesMax)
     {
-        if (run.Lineage is not null) yield return SmallInputOf(run);
-        foreach (var result in SmallResultsOf(run)) yield return result;
-        foreach (var cell in run.OfKind(CellKind.Event)) yield return CellPayloads.Read(cell, EventValue.Read).Payload;
-        foreach (var step in run.StepChildren())
+        var (json, mask, examined, isComplete) = (new ArrayBufferWriter<byte>(), SensitiveMask.Of(paths, [])!, 0L, true);
+        json.Write("["u8);
+        foreach (var (length, read) in cells.SelfAndAncestors().SelectMany(SourcesOf))
         {
-            yield return SmallInputOf(step);
-            foreach (var result in SmallResultsOf(step)) yield return result;
+            if (examined + SourceBytes + length > bytesMax || read() is not { } value)
+            {
+                isComplete = false;
+                break;
+            }
+
+            examined += SourceBytes + length;
+            if (value.IsEmpty || !mask.MayMatchIn(value.Span)) continue;
+            json.Write(value.Span);
+            json.Write(","u8);
         }
+
+        json.Write("null]"u8);
+        cells.OwningBucket!.Budget.Spend(examined);
+        return (json.WrittenSpan.ToArray(), isComplete);
     }
 
-    private static ReadOnlyMemory<byte>? SmallInputOf(WorkflowCells run) => run.PeekSubmission()?.Input.ChunkCount <= 1 ? run.Input : null;
+    private static IEnumerable<Source> SourcesOf(WorkflowCells run)
+    {
+        foreach (var source in InputAndResultsOf(run)) yield return source;
+        foreach (var cell in run.OfKind(CellKind.Event))
+            yield return new(cell.Payload.Length, () => CellPayloads.Read(cell, EventValue.Read).Payload);
+        foreach (var source in run.StepChildren().SelectMany(InputAndResultsOf)) yield return source;
+    }
 
-    private static IEnumerable<ReadOnlyMemory<byte>?> SmallResultsOf(WorkflowCells run) => run.OfKind(CellKind.Result)
-        .Select(static cell => RunPayloads.Result(cell).Output).Select(output => output.ChunkCount <= 1 ? run.BytesOf(output) : null);
+    private static IEnumerable<Source> InputAndResultsOf(WorkflowCells run)
+    {
+        if (run.PeekSubmission()?.Input is { } input) yield return new(input.Length, () => run.BytesOf(input));
+        foreach (var output in run.OfKind(CellKind.Result).Select(static cell => RunPayloads.Result(cell).Output))
+            yield return new(output.Length, () => run.BytesOf(output));
+    }
+
+    // A JSON value, which is read only if it is within the limit.
+    private readonly record struct Source(int Length, Func<ReadOnlyMemory<byte>?> Read);
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Scheduling;
 
@@ -42,7 +43,7 @@ internal sealed class Delivery
     private static readonly string[] FinalCodes =
     [
         "WORKFLOW_ENDED", "NO_REPLY", "NOT_A_METHOD", "UNKNOWN_EVENT", "UNCLEAR_ANSWER", "TOO_MANY_EVENTS", "KEY_TAKEN",
-        SignalCommand.Expired,
+        SignalCommand.Expired, InheritedLabels.TooManyCode,
     ];
 
     private readonly OutgoingMessage _message;
