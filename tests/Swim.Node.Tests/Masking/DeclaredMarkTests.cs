@@ -123,15 +123,18 @@ public sealed class DeclaredMarkTests
         await using var node = await MaskingNode.StartAsync(static swim => swim.AddTasks<Vault>());
         var reversed = new string([.. _marker.Reverse()]);
         var renewing = await EnqueueAsync(node, "vault:renew", $$"""{"secret":"old-one","reversed":"{{reversed}}"}""");
-        var optional = await EnqueueAsync(node, "vault:optional", """{"ticket":null}""");
+        var optional = await EnqueueAsync(node, "vault:optional", """{"user":"ada","ticket":null}""");
 
-        await MaskingNode.UntilAsync(async () => (await ShownAsync(optional)) is var shown && shown.Contains("Using none")
+        await MaskingNode.UntilAsync(async () => (await ShownAsync(optional)) is var shown && shown.Contains("Using ada")
             && shown.Contains("Half done"));
         await MaskingNode.UntilAsync(async () => (await ShownAsync(renewing)).Contains(SensitiveRemnants.Withheld));
         AssertMasked(await ShownAsync(renewing));
 
-        async Task<string> ShownAsync(string id) =>
-            $"{(await node.Client.GetAsync(id)).Tasks} {await node.SwimAsync("logs", id)}";
+        async Task<string> ShownAsync(string id)
+        {
+            var log = await node.Client.LogsAsync(new() { WorkflowId = id, TaskId = "swim-job" });
+            return $"{(await node.Client.GetAsync(id)).Tasks} {log.Entries}";
+        }
     }
 
     [Theory, InlineData(300, 10, "Got ***"), InlineData(1, 100_000, "Got ***"), InlineData(6, 900_000, SensitiveRemnants.Withheld)]
@@ -145,7 +148,7 @@ public sealed class DeclaredMarkTests
             tasks: [{{string.Concat(fillers)}}
               { id: y, tool: 'vault:bulky', depends_on: [{{string.Join(',', names)}}],
                 arguments: { reversed: '{{new string([.. _marker.Reverse()])}}', length: {{length}} } },
-              { id: z, tool: 'builtin:fail', arguments: { code: BAD, message: 'Got $OUTPUT[y].ticket.secret' } }]
+              { id: z, tool: 'flow:fail', arguments: { code: BAD, message: 'Got $OUTPUT[y].ticket.secret' } }]
             """);
         var ended = await run.EndAsync().WaitAsync(MaskingNode.Timeout);
 
@@ -220,9 +223,9 @@ public sealed class DeclaredMarkTests
         }
 
         [SwimTask("vault:optional")]
-        public Task UseAsync(TaskContext context, Ticket? ticket = null)
+        public Task UseAsync(string user, Ticket? ticket, TaskContext context)
         {
-            LogValue(context.Logger, ticket?.Secret ?? "none", null);
+            LogValue(context.Logger, ticket?.Secret ?? user, null);
             context.ReportProgress(0.5, "Half done");
             return Task.Delay(Timeout.Infinite, context.CancellationToken);
         }
