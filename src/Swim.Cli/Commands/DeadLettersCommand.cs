@@ -55,8 +55,8 @@ internal sealed class DeadLettersCommand(SwimClient client, string namespaceName
             writer.WriteLine("There may be more. Increase --limit, start any nodes that are down, or use 'swim get' for large rollbacks.");
     }
 
-    // A run that succeeded has dead letters only if it has a stray effect: a step that succeeded after its workflow method had stopped
-    // waiting for it. There may be millions of successful runs, so the nodes filter them by error code.
+    // A run that succeeded has dead letters only if it has a stray or unknown effect. There may be millions of successful runs, so the
+    // nodes filter them by error code.
     private static async Task<DeadLetters> FindAllAsync(
         SwimClient client, ListWorkflowsRequest request, int limit, CancellationToken cancel)
     {

@@ -78,9 +78,13 @@ internal sealed class EraseCommand(WorkflowFilter filter, HeaderFilter headers)
         foreach (var member in outcome.Files.Members)
             writer.WriteLine(Printable.Line($"{member.Name}: {(member.Problem.Length > 0 ? $"not erased. {member.Problem}" : "erased")}"));
         writer.WriteLine($"erase: {outcome.Deleted.Count} deleted, {outcome.Remaining.Count} remaining");
-        writer.WriteLine(outcome.IsComplete
-            ? "The data has left the files of every member. Backups aren't covered."
-            : "The erasure is not complete. Fix the problems, and run the command again.");
+        writer.WriteLine(outcome switch
+        {
+            { IsComplete: false } => "The erasure is not complete. Fix the problems, and run the command again.",
+            { Deleted.Count: 0 } =>
+                "No workflow matches, so check the filter and the namespace. What was deleted earlier has left the files.",
+            _ => "The data has left the files of every member. Backups aren't covered.",
+        });
     }
 
     private async Task<int> RunAsync(CommandRun run, ParseResult parsed, CancellationToken cancel)

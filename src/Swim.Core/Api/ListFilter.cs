@@ -49,6 +49,10 @@ internal static class ListFilter
         (focus.FailedTool.Length == 0 || failure?.Tool == focus.FailedTool)
         && (focus.FailedCode.Length == 0 || failure?.Code == focus.FailedCode);
 
+    /// <summary>Returns true for the search that finds the successful workflows whose effects need an operator.</summary>
+    public static bool IsForStrayEffects(this RunSearch search) =>
+        search.Error.Equals(RollbackView.StrayCode, StringComparison.OrdinalIgnoreCase);
+
     public static bool MatchesError(this RunSearch search, string code, string message) =>
         code.Equals(search.Error, StringComparison.OrdinalIgnoreCase) || message.Contains(search.Error, StringComparison.OrdinalIgnoreCase);
 

@@ -54,7 +54,7 @@ internal sealed class RollbackOperations(TurnContext turn, RunWriter writes, Wor
         if (_effects is null) return NoCompensation;
         var open = _effects.DueEffects.Where(static effect => effect.Status is not (EffectStanding.Undone or EffectStanding.Waived))
             .Union(JournalViews.StrayEffectsOf(root).Select(static stray => stray.Effect))
-            .Union(StrayMarks.UnresolvedIn(root).Select(static stray => stray.Effect)).Union(JournalViews.UnknownEffectsOf(root));
+            .Union(StrayMarks.UnresolvedIn(root).Select(static stray => stray.Effect)).Union(UnknownEffects.Of(root));
         var effects = open.Where(MatcherFor(task)).Take(EffectsMax).ToList();
         if (effects.Count == 0)
         {

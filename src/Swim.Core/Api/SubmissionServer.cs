@@ -259,6 +259,7 @@ internal sealed class SubmissionServer(
         if (LevelRequirements.CheckCanStore(turn, store, submit) is { } rejection) return rejection;
         if (finder.FindTombstone(submit.Id) is not null) return null;
         if (submit.Options?.After is { } parent && ValidateParent(submit, parent) is { } noParent) return noParent;
+        if (InheritedLabels.Validate(submit, store) is { } tooMany) return tooMany;
         if (EphemeralVoters.Validate(turn, submit.Definition.Span) is { } noVoters) return noVoters;
         return FindOverload(submit) is { } overload && !writes.AcceptedWork.MayExceed(overload, submit) ? overload : null;
     }

@@ -87,7 +87,7 @@ internal sealed class WorkflowLister(
 
     private static bool HasError(RunSearch search, WorkflowCells cells, RunSummary run) =>
         (run.Outcome != WorkflowState.Succeeded && ErrorsOf(cells).Any(error => search.MatchesError(error.Code, error.Message)))
-        || (run.HasStrayEffects && search.Error.Equals(RollbackView.StrayCode, StringComparison.OrdinalIgnoreCase))
+        || ((run.HasStrayEffects || run.HasUnknownEffects) && search.IsForStrayEffects())
         || (run.Facts?.Rollback?.Failed > 0 && HasFailedUndo(cells, cells.Run!.Effects!, search));
 
     private static bool HasFailedUndo(WorkflowCells cells, EffectTracker effects, RunSearch search) =>

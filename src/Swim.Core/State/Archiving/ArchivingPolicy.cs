@@ -63,7 +63,7 @@ internal sealed class ArchivingPolicy(TurnContext turn, RunTable runs, Replicati
 
     // A workflow with a failed compensation stays in memory, because it is never deleted and every overview counts it. So does a workflow
     // method whose abandoned step has taken effect anyway (a stray effect), or that is halted because its journal has conflicting versions
-    // (a fork). Those can have succeeded, and a search for errors skips the successful workflows in history files.
+    // (a fork). Those can have succeeded, and their rows in history files have no errors to search for.
     private static bool HasFinished(WorkflowCells cells, long finishedByMs) => !ScheduleClock.IsSchedule(cells.Id) && !cells.IsQuarantined
         && DerivedRun.Of(cells).Summary is { } run && run.Outcome.IsTerminal() && run.FinishedMs <= finishedByMs
         && run.Facts?.Rollback is not { Failed: > 0 } && !run.HasStrayEffects && !run.IsHaltedByFork;

@@ -34,6 +34,9 @@ internal sealed record WriteFileJob(int FileNumber, HistoryFileContent Content) 
         }
     }
 
+    private static IEnumerable<string> FilterKeysOf(RowDetails row) =>
+        row.Errors.Count > 0 ? (row.Facts?.Labels ?? []).Append(LabelFilter.HasErrors) : row.Facts?.Labels ?? [];
+
     // Appends a section's blocks: the list of kinds (distinct combinations of namespace, name and state), the label filter, and the rows.
     // An empty section has no blocks, and expiry times that never come.
     private RowSection AddSection(List<byte[]> rowBlocks, List<HistoryRow> rows)
@@ -42,7 +45,7 @@ internal sealed record WriteFileJob(int FileNumber, HistoryFileContent Content) 
         rows.Sort(static (left, right) => left.ListPosition.CompareTo(right.ListPosition));
         var firstBlock = Content.Blocks.Count + rowBlocks.Count;
         var kinds = rows.Select(static row => row.Kind).Distinct().ToList();
-        var labels = rows.Where(static row => !row.Details.IsEmpty).SelectMany(static row => row.ReadDetails().Facts?.Labels ?? []);
+        var labels = rows.Where(static row => !row.Details.IsEmpty).SelectMany(static row => FilterKeysOf(row.ReadDetails()));
         rowBlocks.Add(HistoryFormat.Compress(CellPayloads.Write((ref writer) => writer.WriteList(kinds, RowCodec.WriteKind)), FileNumber));
         rowBlocks.Add(HistoryFormat.Compress(LabelFilter.Build(labels), FileNumber));
         var newestByBlock = AddRows(rowBlocks, rows, kinds.Index().ToDictionary(static pair => pair.Item, static pair => pair.Index));

@@ -47,6 +47,9 @@ internal sealed record RunSummary(
     /// <summary>True if the workflow has succeeded, and has an effect that an operator must settle.</summary>
     public bool HasStrayEffects => Outcome == WorkflowState.Succeeded && Facts?.Rollback?.Owed > 0;
 
+    /// <summary>True if the workflow has succeeded, and has a step that may have taken effect without answering.</summary>
+    public bool HasUnknownEffects => Outcome == WorkflowState.Succeeded && Facts?.Rollback?.Unknown > 0;
+
     /// <summary>
     /// True for a top-level workflow method that is halted because two conflicting branches of a journal in its tree were committed.
     /// </summary>

@@ -52,7 +52,8 @@ internal readonly record struct HistoryRow(
         var failure = RunMasks.Hide(cells, run.Failure);
         var details = new RowDetails(summary.Tasks, summary.Ended, summary.Failed, summary.HasUndos, summary.Facts, failure)
         {
-            Errors = summary.Outcome == WorkflowState.Succeeded ? [] : [.. WorkflowLister.ErrorsOf(cells).Distinct()],
+            Errors = summary.Outcome != WorkflowState.Succeeded ? [.. WorkflowLister.ErrorsOf(cells).Distinct()]
+                : summary.HasUnknownEffects ? [(RollbackView.StrayCode, "")] : [],
             Merges = run.Merges?.Cut(MergeReport.ListedMax),
             Brief = brief,
             AddedTaskCount = summary.Added.Tasks,
@@ -124,7 +125,9 @@ internal sealed record RowDetails(int Tasks, int FinishedTasks, int FailedTasks,
             static (ref to, row) => to.Write(row.MarksFingerprint),
             static (ref from, row) => row with { MarksFingerprint = from.ReadUInt64() });
 
-    /// <summary>The distinct errors of the workflow's tasks and their children. The list is empty if the workflow succeeded.</summary>
+    /// <summary>
+    /// The distinct errors of the workflow's tasks and their children. A successful workflow has only one, and only for an unknown effect.
+    /// </summary>
     public IReadOnlyList<(string Code, string Message)> Errors { get; init; } = [];
 
     /// <summary>The work that was duplicated on both sides of a partition, or null if there was none.</summary>

@@ -8,6 +8,9 @@ namespace Swim.Core.State;
 /// </summary>
 internal static class LabelFilter
 {
+    /// <summary>Is in the filter of a section in which a row has errors. No label has this name.</summary>
+    public const string HasErrors = " errors";
+
     private const int BytesPerKey = 2;
     private const int Probes = 4;
 

@@ -41,7 +41,8 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
 
         // Only unfinished workflows can be paused, active or due, and failure is the only concern that an archived workflow can have.
         if (list.Search?.OnlyPaused == true || list.Activities != 0 || list.Due.IsSet || (concerns & ~Concerns.Failed) != 0) return [];
-        var needsFailure = concerns != Concerns.None || list.Search?.Error.Length > 0 || list.Focus?.Matches(null) == false;
+        var needsFailure = concerns != Concerns.None || list.Focus?.Matches(null) == false
+            || (list.Search is { Error.Length: > 0 } search && !search.IsForStrayEffects());
         var states = Enum.GetValues<WorkflowState>().Where(state => state.IsTerminal() && list.Matches(state));
         return
         [
@@ -122,7 +123,9 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
         row.Details.Length >= SearchableValues.LengthMax && SearchableValues.MayLackHeaders(row.ReadDetails().Values ?? "");
 
     private bool MayMatch(RowReader reader) =>
-        reader.Kinds.Any(kind => List.Matches(kind)) && reader.MayHaveLabels(List.Search?.Labels ?? []);
+        reader.Kinds.Any(kind => List.Matches(kind)) && reader.MayHaveLabels(List.Search?.Labels ?? [])
+        && (reader.Kinds[0].State != WorkflowState.Succeeded || List.Search?.Error is null or ""
+            || reader.MayHaveLabels([LabelFilter.HasErrors]));
 
     private bool TrySearch(RowReader reader, ArchivedRowMasker masker, SortedList<ListPlace, WorkflowSummary> matches)
     {

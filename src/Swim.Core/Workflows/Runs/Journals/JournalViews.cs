@@ -95,7 +95,7 @@ internal static class JournalViews
     /// Returns the effects of the steps that never answered, in a successful run and its child methods. Such a step was stopped, has timed
     /// out or was lost, so its effect may have happened. A run that has started below level 7 reports none.
     /// </summary>
-    public static IEnumerable<Effect> UnknownEffectsOf(WorkflowCells root) =>
+    public static IEnumerable<Effect> UnansweredStepsOf(WorkflowCells root) =>
         from found in KeptEffectsOf(
             root,
             static counts => counts.Unknown > 0,

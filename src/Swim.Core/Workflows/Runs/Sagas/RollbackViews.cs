@@ -23,7 +23,7 @@ internal static class RollbackViews
         counts = counts with
         {
             Pending = counts.Pending + JournalViews.StrayEffectsOf(root).Count() + StrayMarks.UnresolvedIn(root).Count(),
-            Unknown = counts.Unknown + JournalViews.UnknownEffectsOf(root).Count(),
+            Unknown = counts.Unknown + UnknownEffects.Of(root).Count(),
         };
         return counts == default ? null : new RollbackView(counts.Undone, counts.Pending, counts.Failed, counts.Unknown);
     }
@@ -38,7 +38,7 @@ internal static class RollbackViews
         var tracker = run.Effects!;
         var strays = JournalViews.StrayEffectsOf(root).Select(OfStray)
             .Concat(StrayMarks.UnresolvedIn(root).Select(stray => OfMarked(root, stray.Effect, stray.Reason)))
-            .Concat(JournalViews.UnknownEffectsOf(root).Select(effect => Of(root, effect)));
+            .Concat(UnknownEffects.Of(root).Select(effect => Of(root, effect)));
         var effects = run.Outcome.IsTerminal()
             // The statuses that need an operator come first. Within a status, the effect that started last comes first.
             ? tracker.DueEffects.OrderBy(static effect => effect.Status).ThenByDescending(static effect => effect.FirstClaim)
