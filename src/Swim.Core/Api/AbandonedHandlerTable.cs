@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Scheduling;
 using Swim.Core.State;

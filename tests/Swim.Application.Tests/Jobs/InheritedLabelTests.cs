@@ -56,22 +56,6 @@ public sealed class InheritedLabelTests
     }
 
     [Fact]
-    public async Task A_call_that_would_lose_an_inherited_label_is_rejected()
-    {
-        await using var cluster = Clusters.Mailing(out _);
-        var first = await cluster.Client.EnqueueAsync<Mailer>(m => m.Send(1), OfCustomer);
-        var full = Enumerable.Range(0, 32).ToDictionary(static number => $"label{number}", static _ => "x");
-
-        Assert.Equal("TOO_MANY_LABELS", (await RejectedAsync(new() { After = first.Id, Labels = full })).Code);
-        Assert.Equal("TOO_MANY_LABELS", (await RejectedAsync(new() { Headers = Labels("swim-labels", "a=1"), Labels = full })).Code);
-        Assert.Contains("control characters", (await RejectedAsync(new() { Headers = Labels("a", new('\u0001', 4_000)) })).Message);
-        await cluster.Client.EnqueueAsync<Mailer>(m => m.Send(3), new() { Headers = Labels("swim-labels", "label0=y"), Labels = full });
-
-        Task<SwimException> RejectedAsync(JobOptions options) =>
-            Assert.ThrowsAsync<SwimException>(() => cluster.Client.EnqueueAsync<Mailer>(m => m.Send(2), options));
-    }
-
-    [Fact]
     public async Task A_label_that_overrides_an_inherited_one_is_passed_on_instead()
     {
         await using var cluster = Clusters.Mailing(out _, static swim => swim.AddTasks<Orders>());

@@ -39,6 +39,33 @@ public sealed class KeptFailureTests
         Assert.Null(StateOf(cluster, failure));
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_race_that_has_stopped_a_running_effect_is_listed_until_that_is_waived(bool isArchived)
+    {
+        const string Race = """
+            {"tasks":[{"id":"hotels","foreach":[500,60000],"complete":"first","rollback":"together","tasks":[
+              {"id":"book","tool":"builtin:delay","arguments":{"ms":"$ITEM"},
+               "compensate":{"tool":"builtin:echo","arguments":{"value":1}}}]}]}
+            """;
+        var cluster = Start(isArchived: isArchived);
+        var race = Submit(cluster, "race", Race);
+        Submit(cluster, "success", Succeeds);
+        cluster.Run(5);
+        Assert.Equal([race], Find());
+
+        cluster.Run(40);
+
+        Assert.Equal((WorkflowState.Succeeded, isArchived), (StateOf(cluster, race), cluster[0].History.Workflows > 0));
+        Assert.Equal([race], Find());
+        Assert.IsType<Operated>(cluster.Ask(new WaiveCommand("default", race, "")));
+        cluster.Run(30);
+        Assert.Null(StateOf(cluster, race));
+
+        IEnumerable<WorkflowId> Find() => Assert.IsType<Listed>(cluster.Ask(
+            new ListCommand("default", ListPlace.First, 10, 0, "", "", BucketSet.All()) { Search = new([], RollbackView.StrayCode) }))
+            .Workflows.Select(static row => row.Place.Id);
+    }
+
     [Fact]
     public void Kept_failures_leave_the_memory_and_are_neither_read_nor_rewritten_again()
     {

@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 using Swim.Core.State;
 
 namespace Swim.Core.Workflows;

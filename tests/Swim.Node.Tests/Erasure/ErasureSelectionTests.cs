@@ -7,8 +7,9 @@ using Xunit;
 
 namespace Swim.Node.Tests.Erasure;
 
+/// <summary>A label selects all of a customer's work, and nothing that others share.</summary>
 [Trait("Speed", "Long"), Trait("Runs", "Always")]
-public sealed class EntityErasureTests
+public sealed class ErasureSelectionTests
 {
     private static readonly Dictionary<string, string> Customer = new() { ["customer"] = "42" };
 
@@ -44,6 +45,25 @@ public sealed class EntityErasureTests
         Assert.Contains("2 deleted, 0 remaining", await node.SwimAsync("erase", "--label", "customer=42", "--yes"));
 
         async Task<IList<V1.WorkflowSummary>> LettersAsync() => (await node.Client.ListAsync(new() { Error = "SIGNAL_FAILED" })).Workflows;
+    }
+
+    [Fact]
+    public async Task A_call_that_would_lose_an_inherited_label_is_rejected()
+    {
+        await using var node = await MaskingNode.StartAsync(static swim => swim.AddWorkflows<Till>());
+        var first = await EnqueueAsync(new() { Labels = Customer });
+        var full = Enumerable.Range(0, 32).ToDictionary(static number => $"label{number}", static _ => "x");
+
+        Assert.Equal("TOO_MANY_LABELS", (await RejectedAsync(new() { After = first, Labels = full })).Code);
+        Assert.Equal("TOO_MANY_LABELS", (await RejectedAsync(new() { Headers = Header("swim-labels", "a=1"), Labels = full })).Code);
+        Assert.Contains("control characters", (await RejectedAsync(new() { Headers = Header("a", new('\u0001', 4_000)) })).Message);
+        await EnqueueAsync(new() { Headers = Header("swim-labels", "label0=y"), Labels = full });
+
+        async Task<string> EnqueueAsync(JobOptions options) => (await node.Client.EnqueueAsync<Till>(t => t.RunAsync(), options)).Id;
+
+        Task<SwimException> RejectedAsync(JobOptions options) => Assert.ThrowsAsync<SwimException>(() => EnqueueAsync(options));
+
+        static Dictionary<string, string> Header(string name, string value) => new() { [name] = value };
     }
 
     public sealed record Payment([SwimSensitive] string Card);
