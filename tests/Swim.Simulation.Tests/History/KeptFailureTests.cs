@@ -62,7 +62,7 @@ public sealed class KeptFailureTests
         Assert.Null(StateOf(cluster, race));
 
         IEnumerable<WorkflowId> Find() => Assert.IsType<Listed>(cluster.Ask(
-            new ListCommand("default", ListPlace.First, 10, 0, "", "", BucketSet.All()) { Search = new([], RollbackView.StrayCode) }))
+            new ListCommand("default", ListPlace.Start, 10, 0, "", "", BucketSet.All()) { Search = new([], RollbackView.StrayCode) }))
             .Workflows.Select(static row => row.Place.Id);
     }
 

@@ -20,6 +20,7 @@ internal static class InheritedLabels
     public const int BytesMax = LabelRules.BytesMax + (2 * LabelRules.CountMax);
 
     // Error: TOO_MANY_LABELS (request)
+    // Status: 400, `FAILED_PRECONDITION`
     // Remedy: Remove or shorten labels of the new run, or of the run that it inherits from.
     /// <summary>A run's own labels and those that it inherits exceed the limits together.</summary>
     public const string TooManyCode = "TOO_MANY_LABELS";

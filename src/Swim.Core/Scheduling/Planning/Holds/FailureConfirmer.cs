@@ -46,9 +46,13 @@ internal sealed class FailureConfirmer(
     {
         if (!outcomes.TryPermitFailure(cells, task, generation, attempt)) return false;
         if (!mayStillRun || holds.Find(cells.Id, task, DecisionKind.Failure) is not { Check.PassedTicks: { } passed } decision) return true;
-        var remaining = QuietPeriod - turn.Now.Since(Math.Max(passed, decision.LastHeartbeatTicks));
-        if (remaining > TimeSpan.Zero) waiting.Timers.Add(new TaskRef(cells.Id, task), remaining);
-        return remaining <= TimeSpan.Zero;
+        var quietFor = turn.Now.Since(Math.Max(decision.FirstPassedTicks ??= passed, decision.LastHeartbeatTicks));
+        if (quietFor - turn.Now.Since(passed) >= QuietPeriod) return true;
+
+        // The silence proves nothing if this node was cut off meanwhile, so another check follows it.
+        if (quietFor < QuietPeriod) waiting.Timers.Add(new TaskRef(cells.Id, task), QuietPeriod - quietFor);
+        else decision.Check = holds.Checker.Begin(cells.Bucket, decision, needsAll: false);
+        return false;
     }
 
     /// <summary>Records that an executor is running an attempt, which needn't be the one that the task's status names.</summary>

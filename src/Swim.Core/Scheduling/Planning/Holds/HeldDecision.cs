@@ -59,5 +59,8 @@ internal sealed class HeldDecision(HeldDecisions owner, TaskRef subject, Decisio
     /// <summary>When another attempt of the task was last reported as running. Only a failure uses it.</summary>
     public long LastHeartbeatTicks { get; set; } = long.MinValue;
 
+    /// <summary>When the first of a failure's checks passed, or null if none has.</summary>
+    public long? FirstPassedTicks { get; set; }
+
     public void OnCheckAdvanced() => owner.Wake(this);
 }
