@@ -64,6 +64,26 @@ public sealed class RepeatedCheckTests
         Assert.Equal([1, 2], cluster.Starts.Select(static start => start.Attempt.Attempt));
     }
 
+    // The run has had two planners, so its failure waits for the heartbeats of any other attempt.
+    [Fact]
+    public void A_task_does_not_fail_with_the_check_from_before_the_silence()
+    {
+        var cluster = new FlowCluster();
+        var nodes = cluster.Nodes;
+        var job = KernelCluster.Submission(
+            Loose.Json("{tasks: [{id: wait, wait_for: {delay: 20s}}, {id: pay, depends_on: [wait], fail()}]}"));
+        Assert.IsType<Submitted>(nodes.Ask(1, job));
+        var (first, second, _) = OwnersOf(cluster.Pass(1_000).Nodes, job);
+        nodes.Kill((int)first.Value);
+        nodes.RunUntil(() => cluster.Starts.Count > 0, 40_000);
+
+        cluster.Pass(3_000).Nodes.IsLost = static (_, _, message) => message is CheckAnswers;
+
+        Assert.Equal(WorkflowState.Running, cluster.Pass(15_000).Nodes.Replicas[second].Peek(job.Id)!.State);
+        nodes.IsLost = static (_, _, _) => false;
+        Assert.Equal(WorkflowState.Partial, cluster.Pass(5_000).Nodes.Replicas[second].Peek(job.Id)!.State);
+    }
+
     private static (NodeId First, NodeId Second, NodeId Third) OwnersOf(KernelCluster nodes, SubmitCommand job)
     {
         var owners = nodes.Replicas.Values.First().Placement!.ActingOwners(job.Bucket);
