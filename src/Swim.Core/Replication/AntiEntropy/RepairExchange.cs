@@ -14,6 +14,9 @@ internal sealed class RepairExchange(long number, ulong root)
 
     private bool? _isOnSameRing;
 
+    // The oldest request that awaits a response, and the time when `CheckStalled` first found it to be the oldest.
+    private (long? Number, long SinceTicks) _oldestRequest;
+
     /// <summary>The number that identifies the exchange. The peer's digests echo it.</summary>
     public long Number => number;
 
@@ -82,6 +85,19 @@ internal sealed class RepairExchange(long number, ulong root)
     {
         CopiedBytes += copiedBytes;
         Window = Math.Clamp(WindowBytes / Math.Max(1, bytes), WindowMin, Repairer.Window);
+    }
+
+    /// <summary>
+    /// Returns true if the exchange has made no progress for <paramref name="timeout"/>, or if one of its requests seems to be lost. New
+    /// buckets can join an exchange indefinitely, so their responses would otherwise hide that loss. Call it on every tick.
+    /// </summary>
+    public bool CheckStalled(Now now, TimeSpan timeout)
+    {
+        var oldest = Pending.Values.Min(static repair => repair.IsWaiting ? (long?)null : repair.Request);
+        if (oldest is null || oldest != _oldestRequest.Number) _oldestRequest = (oldest, now.Ticks);
+
+        // A response that is read from history files can be overtaken by many others, so a single request gets the longest timeout.
+        return now.Since(ProgressTicks) >= timeout || now.Since(_oldestRequest.SinceTicks) >= StallTimeouts.Longest;
     }
 
     /// <summary>Removes the next bucket from the queue: an expedited bucket if there is one, or else the first or the last.</summary>

@@ -138,7 +138,7 @@ internal sealed class Repairer(
             var isDown = turn.Placement.IsDown(peer);
             if (!isDown) ResumeWaitingBuckets(peer, exchange);
             if (!isDown && exchange is { OutstandingCount: 0, Queue.Count: > 0 }) ResumeThrottledExchange(peer, exchange);
-            if (!isDown && turn.Now.Since(exchange.ProgressTicks) < _timeouts.Of(peer)) continue;
+            if (!isDown && !exchange.CheckStalled(turn.Now, _timeouts.Of(peer))) continue;
             if (isDown) _timeouts.OnDown(peer);
             else _timeouts.OnStalled(peer);
             Abandon(peer, exchange);

@@ -16,6 +16,8 @@ internal sealed class StallTimeouts
 
     private readonly Dictionary<NodeId, int> _doublingsByPeer = [];
 
+    public static TimeSpan Longest => Initial * (1 << DoublingsMax);
+
     public TimeSpan Of(NodeId peer) => Initial * (1 << _doublingsByPeer.GetValueOrDefault(peer));
 
     public void OnStalled(NodeId peer) => _doublingsByPeer[peer] = Math.Min(DoublingsMax, _doublingsByPeer.GetValueOrDefault(peer) + 1);

@@ -173,6 +173,32 @@ public sealed class RepairTests
     }
 
     [Fact]
+    public void A_lost_request_is_repeated_although_other_buckets_keep_the_exchange_busy()
+    {
+        // Only side 0 opens exchanges, and its first request is lost.
+        var isLost = false;
+        _pair.Wire = (from, message) =>
+        {
+            if (from == 1 && message is RepairOpen) return null;
+            if (isLost || from == 1 || message is not RepairAsk { Bucket: RepairPair.Bucket }) return message;
+            isLost = true;
+            return null;
+        };
+        Fill(1, Range(1, 100), 100);
+        for (var left = 50; left > 0 && !isLost; left--) _pair.RunFor(100);
+        Assert.True(isLost);
+
+        var elapsedMs = 0;
+        for (; elapsedMs < 60_000 && !_pair.IsEqual; elapsedMs += 100)
+        {
+            _pair.Deliver(0, new RepairNudge(RepairPair.Bucket + 1, false));
+            _pair.RunFor(100);
+        }
+
+        Assert.InRange(TimeSpan.FromMilliseconds(elapsedMs), StallTimeouts.Longest, StallTimeouts.Longest + TimeSpan.FromSeconds(1));
+    }
+
+    [Fact]
     public void Symbols_of_no_set_end_in_everything_being_sent()
     {
         var prng = new Prng(5);
