@@ -21,6 +21,7 @@ internal sealed class SimProcess
     public SimProcess(NodeSetup setup, MachineClock machine, ulong processNumber, SimWorld world, SimStorage storage)
     {
         _disk = storage.Disk;
+        Level = setup.Meta.Level;
 
         // The monotonic clock starts at an arbitrary but reproducible value.
         var originTicks = (long)(StableHash.Of(setup.Id.Value, (ulong)world.Timeline.Ticks, world.Seed) >> 20);
@@ -40,6 +41,9 @@ internal sealed class SimProcess
 
     /// <summary>The lifetime of the process, to which its scheduled events are tied.</summary>
     public ProcessLife Life { get; } = new();
+
+    /// <summary>The language level that this process supports.</summary>
+    public int Level { get; }
 
     /// <summary>The current time on the process's clocks.</summary>
     public Now Now => _clock.Now;

@@ -12,7 +12,11 @@ internal sealed record DeployFault(int Node, TimeSpan Drain) : Fault
 
     internal override void Inject(Simulator cluster)
     {
-        if (cluster.Nodes[Node] is not { Serves: true, IsLeaving: false, Process: { } process } node) return;
+        if (cluster.Nodes[Node] is not { IsLeaving: false, Process: { } process } node) return;
+
+        // An upgrade also replaces a process that hasn't joined yet. No member knows its level, so the cluster could rise above it.
+        if (!node.IsReady && process.Level < node.Level) Restart();
+        if (!node.Serves) return;
         process.State.Stop();
         process.Membership.AnnounceDraining();
         cluster.Timeline.After(Drain, new SimEvent(EventKind.Fault, Node, process.Life, default, HandOver));
@@ -20,8 +24,13 @@ internal sealed record DeployFault(int Node, TimeSpan Drain) : Fault
         void HandOver() => process.HandOverLimits(cluster.World, Node, () =>
         {
             process.Membership.Stop();
+            Restart();
+        });
+
+        void Restart()
+        {
             node.Crash(losesPower: false);
             cluster.StartNode(Node, Down);
-        });
+        }
     }
 }
