@@ -86,6 +86,36 @@ public sealed class RestamperTests
     }
 
     [Fact]
+    public void Copies_of_signals_keep_the_order_of_their_originals()
+    {
+        var cluster = new SealingCluster();
+        var past = HlcTimestamp.From(cluster.Simulator.TrueMs, 0);
+        Restart(cluster, Month, 0);
+        var id = cluster.Submit("copies", WaitsForGo);
+        var futureMs = cluster[0].Find(id)!.Created.PhysicalMs;
+        HlcTimestamp[] originals = [past, HlcTimestamp.From(futureMs + 1, 0), HlcTimestamp.From(futureMs + 2, 0)];
+
+        // The copies were written in reverse order.
+        foreach (var (index, original) in originals.Index())
+        {
+            var signal = new EventValue("other", $"{index}", "{}"u8.ToArray(), "");
+            var key = new CellKey(id, CellKind.Event, signal.KeyAt(original));
+            var stranger = cluster.LateCell(id, index + 1);
+            cluster.Push(new Cell(key, HlcTimestamp.From(futureMs + 9 - index, 0), stranger.Node, stranger.Dot, signal.Encode()));
+        }
+
+        cluster.Run(1);
+
+        Restamp(cluster, 1, 0);
+
+        var timestamps = cluster[0].Find(id)!.OfKind(CellKind.Event).OrderBy(static cell => cell.Dot.Seq)
+            .Select(static cell => cell.Key.Subkey.C).ToList();
+        Assert.Equal(past.Value, timestamps[0]);
+        Assert.InRange(timestamps[1], past.Value + 1, timestamps[2] - 1);
+        Assert.True(new HlcTimestamp(timestamps[2]).PhysicalMs < cluster.Simulator.TrueMs);
+    }
+
+    [Fact]
     public void A_low_water_mark_in_the_future_is_told_and_refuses_no_later_work()
     {
         var cluster = new SealingCluster(adjust: static world => world.Retention = SealingCluster.Keeping(5));

@@ -87,7 +87,11 @@ internal sealed class Restamper(IDisk disk, NodeId owner, long memoryBytes, int 
     }
 
     private List<ulong> FutureTimestampsOf(IEnumerable<Cell> cells) =>
-        [.. cells.Where(IsInFuture).Select(static cell => cell.Timestamp.Value).Distinct()];
+        [.. cells.Where(IsInFuture).SelectMany(TimestampsOf).Where(timestamp => timestamp > _now.Value).Distinct()];
+
+    // Signals are ordered by the timestamps in their keys. For a copy, that is the timestamp of an original that may no longer exist.
+    private static ulong[] TimestampsOf(Cell cell) =>
+        cell.Key.Kind == CellKind.Event ? [cell.Timestamp.Value, cell.Key.Subkey.C] : [cell.Timestamp.Value];
 
     // If archived entries must be restamped next, finished workflows are archived to make space for them.
     private void RestampInMemory(TimestampRewriter rewriter, OfflineArchiver archiver)

@@ -10,7 +10,7 @@ namespace Swim.Core.State;
 /// change, because they identify attempts, also in hashes and outside the cluster.
 /// </summary>
 /// <param name="now">The correct current time. Every later timestamp is moved.</param>
-/// <param name="futureTimestamps">The distinct future timestamps of all cells, in ascending order.</param>
+/// <param name="futureTimestamps">The distinct future timestamps of all cells and signals, in ascending order.</param>
 internal sealed class TimestampRewriter(HlcTimestamp now, List<ulong> futureTimestamps)
 {
     /// <summary>An upper bound of all new timestamps.</summary>
@@ -33,9 +33,10 @@ internal sealed class TimestampRewriter(HlcTimestamp now, List<ulong> futureTime
         var timestamp = Rewrite(cell.Timestamp);
 
         // Two kinds of keys contain a signal's timestamp: an `Event` key in part `C`, and an `EventUsed` key, inverted, in part `B`.
+        // The copy of a signal has the key of its original, so that timestamp can be older than the cell's own.
         var key = cell.Key.Kind switch
         {
-            CellKind.Event => cell.Key.Subkey with { C = timestamp.Value },
+            CellKind.Event => cell.Key.Subkey with { C = Rewrite(cell.Key.Subkey.C) },
             CellKind.EventUsed => cell.Key.Subkey with { B = ~Rewrite(~cell.Key.Subkey.B) },
             _ => cell.Key.Subkey,
         };
