@@ -91,6 +91,9 @@ internal sealed class DeletionLog(Simulator cluster, WriteHistory writes, Reques
         var merged = new Bucket(cells.Bucket);
         var unknown = tombstone.Missed
             .Where(missed => missed.Workflow == cells.Id && missed.Disks.Count > 0 && missed.Kind != CellKind.Term).ToList();
+
+        // An attempt that outlasts the retention can report a second success while the run is being deleted. That changes no result.
+        unknown.RemoveAll(missed => missed.Kind == CellKind.Duplicate && CheckExpiry(missed, cells) is null);
         if (unknown.Count == 0) return null;
         foreach (var cell in cells.All.Concat(unknown.Select(static missed => missed.Cell))) merged.Merge(cell);
         if (merged.Find(cells.Id) is not { } whole || CheckExpiry(tombstone, whole) is not { } wrong) return null;
@@ -102,10 +105,11 @@ internal sealed class DeletionLog(Simulator cluster, WriteHistory writes, Reques
             || cluster.Nodes[tombstone.Node].Replica!.Placement!.Find(submission.Cell.Node) is null;
     }
 
-    private string? CheckExpiry(TrackedWrite tombstone, WorkflowCells cells)
+    // Returns null if the run had expired at the time of the write.
+    private string? CheckExpiry(TrackedWrite write, WorkflowCells cells)
     {
         if (cells.Run?.Outcome.IsTerminal() != true) return "while it was unfinished";
-        var ageMs = tombstone.Cell.Timestamp.PhysicalMs - cells.All.Max(static cell => cell.Timestamp).PhysicalMs;
+        var ageMs = write.Cell.Timestamp.PhysicalMs - cells.All.Max(static cell => cell.Timestamp).PhysicalMs;
         var longer = cells.Run!.Outcome is WorkflowState.Failed or WorkflowState.Partial ? cluster.World.Retention.FailedRetention : null;
         var retention = cells.Definition!.Retention ?? longer ?? cluster.World.Retention.Retention;
         return ageMs + UsualSkewMs < retention.TotalMilliseconds ? $"without a request, {ageMs} ms after its last change" : null;
