@@ -52,6 +52,9 @@ internal sealed class CommandComponents
             replicator.Readiness.Clock, _continuations);
         KeyRenewer = new KeyRenewer(turn, store, keyHistory, JobKeys, replicator.ArchiveLoader);
         components.Planner.JobKeys.RetainRenewedKey = KeyRenewer.TryRetain;
+        components.Planner.Keys.TryRenewLostKey =
+            new LostProposalRenewer(turn, store, writes, KeyRenewer, JobKeys, components.Planner.JobKeys, replicator.ArchiveLoader)
+                .TryRenew;
         NamespaceLimiter = new NamespaceLimiter(turn, store);
         Preference = new SubmissionPreference(turn, store);
         System = new SystemHandler(turn, store, writes, replicator.Acks, replicator.RepairedPeers);

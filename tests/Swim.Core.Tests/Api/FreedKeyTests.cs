@@ -109,6 +109,33 @@ public sealed class FreedKeyTests
         Assert.Equal(first.Id, Ask<Submitted>(call).Id);
     }
 
+    [Theory, InlineData(true, true), InlineData(false, true), InlineData(true, false), InlineData(false, false)]
+    public void A_call_that_a_minority_has_stored_runs_if_it_follows_an_unknown_cancellation(bool isDirect, bool isLater)
+    {
+        RaiseLevel();
+        _cluster.Cut(1);
+        _cluster.RunFor(30_000);
+        var first = Assert.IsType<Submitted>(_cluster.Ask(2, Call(new SubmissionOptions())));
+        if (isLater) CancelFirst();
+        var call = Call(new SubmissionOptions(), delay: "2h") with { IsNewCall = isDirect };
+        var held = Ask<Submitted>(call);
+        if (!isLater) CancelFirst();
+
+        _cluster.Heal();
+        _cluster.RunFor(30_000);
+
+        var view = Ask<Shown>(new GetCommand("default", held.Id, TimeSpan.Zero)).View;
+        Assert.Equal(WorkflowState.Cancelled, view.State);
+        Assert.Equal(isLater ? WorkflowState.Running : WorkflowState.Cancelled, StateOf(view.SupersededBy!.Value));
+        if (isLater) Assert.Equal(view.SupersededBy, Ask<Submitted>(call).Id);
+
+        void CancelFirst()
+        {
+            Assert.IsType<CancelAccepted>(_cluster.Ask(2, new CancelCommand("default", first.Id)));
+            _cluster.RunFor(1_000);
+        }
+    }
+
     [Theory, InlineData(1), InlineData(2)]
     public void A_cancellation_fails_if_silent_members_may_have_all_copies_of_a_continuation(int silent)
     {
@@ -148,10 +175,10 @@ public sealed class FreedKeyTests
 
     private Submitted Submit(SubmissionOptions options, string key = Key) => Ask<Submitted>(Call(options, key));
 
-    private SubmitCommand Call(SubmissionOptions options, string key = Key)
+    private SubmitCommand Call(SubmissionOptions options, string key = Key, string delay = "1h")
     {
-        const string Document = "{name: job, tasks: [{id: a, echo(1)}, {id: w, depends_on: [a], wait_for: {delay: 1h}}]}";
-        var plain = KernelCluster.Submission(Loose.Json(Document), key);
+        var document = "{name: job, tasks: [{id: a, echo(1)}, {id: w, depends_on: [a], wait_for: {delay: " + delay + "}}]}";
+        var plain = KernelCluster.Submission(Loose.Json(document), key);
         options = options with { Call = NewCall() };
         return plain with { Id = options.AdjustId(plain.Id), Options = options, IsNewCall = true };
     }

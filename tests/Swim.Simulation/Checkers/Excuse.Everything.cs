@@ -50,6 +50,9 @@ internal sealed partial record Excuse
     public static Excuse SkippedForCancelledJob { get; } = new(nameof(SkippedForCancelledJob), "docs/reference/job-guarantees.md",
         "A new job may be skipped because of an existing job that the other side has already run or cancelled.");
 
+    public static Excuse KeyExpiredInClockJump { get; } = new(nameof(KeyExpiredInClockJump), "docs/reference/job-guarantees.md",
+        "If the clock jumps forward by more than a job's retention and the grace period, a repeated call may store the job again.");
+
     public static Excuse CancellationExpired { get; } = new(nameof(CancellationExpired), "docs/reference/job-guarantees.md",
         "for the nodes' grace period (24 hours by default), or longer while a node is down.");
 

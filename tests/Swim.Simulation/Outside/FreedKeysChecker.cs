@@ -37,9 +37,9 @@ internal sealed class FreedKeysChecker(Transcript transcript, FaultEvidence evid
 
     private string? CheckRepetition(Simulator cluster, Booking booking)
     {
-        var jobs = SubmissionsOf(booking).Where(write => write.Workflow.Content == booking.Submit.Id.Content && write.WasDurable)
-            .DistinctBy(static write => write.Workflow).ToList();
-        if (jobs is not [var first, var second, ..]) return null;
+        // A proposal that was never given its key hasn't run.
+        if (JobsOf(booking).FindAll(write => !IsProposalWithoutKey(write)) is not [var first, var second, ..]) return null;
+        if (IsRepeatedAfterExpiry(cluster, booking, second.Workflow)) return null;
         return HadTwoCoordinators(booking) && cluster.Excuses.Use(Excuse.EachSideRunsKey, second.Workflow)
             ? null
             : $"has stored {first.Workflow} at {first.At}, and {second.Workflow} at {second.At}";
@@ -50,16 +50,36 @@ internal sealed class FreedKeysChecker(Transcript transcript, FaultEvidence evid
         if (booking.Answer is not { } job) return null;
         if (!booking.IsStored)
         {
+            if (booking.Previous is { } previous && IsRepeatedAfterExpiry(cluster, previous, job)) return null;
             return MayHaveMissedCancellation(booking) && cluster.Excuses.Use(Excuse.SkippedForCancelledJob, job)
                 ? null
                 : $"was skipped at {booking.AnsweredAt} for {job}, after the key was cancelled";
         }
 
-        if (booking.IsCancelSent || transcript.Calls.Exists(call => call.Run == $"{job}")) return null;
+
+        // A proposal that has lost to a cancelled job runs as a copy.
+        var copies = JobsOf(booking).Select(static write => $"{write.Workflow}").Append($"{job}").ToList();
+        if (booking.IsCancelSent || transcript.Calls.Exists(call => copies.Contains(call.Run))) return null;
         if (evidence.LostAllCopies(job) && cluster.Excuses.Use(Excuse.AllCopiesLost, job)) return null;
         if (evidence.LackedMemory(job) && cluster.Excuses.Use(Excuse.TaskLackedMemory, job)) return null;
         return $"was answered with {job} at {booking.AnsweredAt}, which hasn't run";
     }
+
+    // Returns true if the call has stored `job` as its second, after a jump of the clock past the lifetime of the key's record.
+    private bool IsRepeatedAfterExpiry(Simulator cluster, Booking booking, WorkflowId job)
+    {
+        if (JobsOf(booking) is not [var first, var second, ..] || second.Workflow != job) return false;
+        var jump = TimeSpan.FromMilliseconds(second.Cell.Timestamp.PhysicalMs - first.Cell.Timestamp.PhysicalMs) - (second.At - first.At);
+        var forgetting = cluster.World.Retention;
+        return jump > forgetting.LongestRetention + forgetting.Grace && cluster.Excuses.Use(Excuse.KeyExpiredInClockJump, job);
+    }
+
+    private bool IsProposalWithoutKey(TrackedWrite submission) => CellPayloads.Definition(submission.Cell).Options?.IsKeyGuarded == true
+        && !evidence.Writes.Of(submission.Workflow).Any(static write => write.Kind == CellKind.KeyHeld);
+
+    private List<TrackedWrite> JobsOf(Booking booking) => [.. SubmissionsOf(booking)
+        .Where(write => write.Workflow.Content == booking.Submit.Id.Content && write.WasDurable)
+        .DistinctBy(static write => write.Workflow)];
 
     // An owner skips a call without writing anything, so only the cancellation's write shows that it may have been missed.
     private bool MayHaveMissedCancellation(Booking booking) => HadTwoCoordinators(booking)

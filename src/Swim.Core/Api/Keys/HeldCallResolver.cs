@@ -34,7 +34,8 @@ internal sealed class HeldCallResolver(
         other is { Phase: WorkflowPhase.Active, RivalHolder: null } && other.Definition!.Name == job.Definition!.Name
         && (other.HasStarted ? job.Submission!.Options!.SkipsWhileOpen : other.Call < job.Call);
 
-    private static SubmitCommand CallOf(WorkflowCells job)
+    /// <summary>Returns the call that has stored a complete job with options, without its plan.</summary>
+    public static SubmitCommand CallOf(WorkflowCells job)
     {
         var submission = job.Submission!;
         return new SubmitCommand(

@@ -46,6 +46,17 @@ internal sealed class KeyRenewer(TurnContext turn, CellStore store, KeyHistory h
     /// <summary>Returns true if a cancellation or a renewal that affects the submission has arrived since it was served.</summary>
     public bool IsOutdated(SubmitCommand served) => JobKeyServer.HasPlainUserKey(served) && !ReferenceEquals(Resolve(served), served);
 
+    /// <summary>Returns the submission with which a call renews its key, or null if it doesn't, or has already done so.</summary>
+    public SubmitCommand? FindRenewal(SubmitCommand submit)
+    {
+        if (!JobKeyServer.HasPlainUserKey(submit)) return null;
+        var current = RenewedKeys.FindJob(store.Find(submit.Bucket)!, submit.Namespace, submit.Key);
+        if (current?.Call.Random == submit.Options!.Call.Random) return null;
+        return ResolveJob(submit) is { Options.Policy: KeyPolicy.Renewed } renewal && HolderAt(submit, renewal.Id.Place) is null
+            ? renewal
+            : null;
+    }
+
     /// <summary>
     /// Makes the record of a renewal outlive the job that has just finished, however long that was open. If the record is archived, this
     /// returns false, and calls <paramref name="onLoaded"/> if it can be loaded now.

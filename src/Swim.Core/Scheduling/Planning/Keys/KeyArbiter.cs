@@ -40,6 +40,12 @@ internal sealed class KeyArbiter(
     /// <summary>Applies the rule of a reusable key to a held job that is about to get that key. Returns false if it can't yet.</summary>
     public Predicate<WorkflowCells>? TryResolveHeldCall { get; set; }
 
+    /// <summary>
+    /// Supersedes a proposal with a copy if it has lost to a job that was cancelled before its call. Returns false if it can't tell yet,
+    /// and calls the second argument after a read from the archive.
+    /// </summary>
+    public Func<WorkflowCells, Action, bool>? TryRenewLostKey { get; set; }
+
     /// <summary>Returns true if a call with a reusable key is only stored, and its rule is applied when a majority returns.</summary>
     /// <remarks>Below level 7, a planner might let the held job supersede another.</remarks>
     public bool MustHoldCall(SubmitCommand submit) => NeedsMajority(submit) && store.System.Level.IsActive(ClusterVersion.V7);

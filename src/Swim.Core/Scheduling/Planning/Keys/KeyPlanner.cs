@@ -23,14 +23,22 @@ internal sealed class KeyPlanner(
         // A workflow method may have started on other owners, so it yields only if the conflicting run is known to have started.
         if (run.Method is not null && !cells.AwaitsKey && store.Find(holder)?.HasCommittedEntry != true) return;
         keys.ConfirmLoss(cells, holder);
-        if (!keys.IsLossConfirmed(cells, holder))
+        if (!keys.IsLossConfirmed(cells, holder) || !TryRenewKey(cells))
         {
             replans.AddAfter(KeyArbiter.PollMs, cells.Id, HeldDecisions.WholeWorkflow);
             return;
         }
 
-        turn.Outbox.Notify(new KeyYielded(cells.Id, holder));
-        writes.WriteStop(cells, StopCause.Cancelled);
+        if (cells.IsReplaced)
+        {
+            replans.AddNow(cells.SupersededBy!.Value);
+        }
+        else
+        {
+            turn.Outbox.Notify(new KeyYielded(cells.Id, holder));
+            writes.WriteStop(cells, StopCause.Cancelled);
+        }
+
         advance(cells);
     }
 
@@ -56,4 +64,7 @@ internal sealed class KeyPlanner(
             replans.AddAfter(KeyArbiter.PollMs, cells.Id, HeldDecisions.WholeWorkflow);
         return cells.IsKeyUndecided || (cells.AwaitsKey && cells.Phase == WorkflowPhase.Active);
     }
+
+    // This is a method of its own, so that other jobs don't allocate the closure.
+    private bool TryRenewKey(WorkflowCells loser) => keys.TryRenewLostKey!(loser, () => replans.AddNow(loser.Id));
 }
