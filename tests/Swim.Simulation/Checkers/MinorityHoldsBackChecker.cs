@@ -38,8 +38,8 @@ internal sealed class MinorityHoldsBackChecker(Simulator simulator) : IChecker, 
         if (_seen == (cluster.Faults.Count, cluster.IsHealed)) return;
 
         // A flapping link can be repaired and cut again between two looks.
-        var mends = cluster.Faults.Skip(_seen.Faults).OfType<MendFault>().Where(static mend => !mend.OnlyPackets).ToList();
-        foreach (var link in mends.SelectMany(static mend => mend.From.SelectMany(from => mend.To.Select(to => (from, to)))))
+        var repairs = cluster.Faults.Skip(_seen.Faults).OfType<MendFault>().Where(static repair => !repair.OnlyPackets).ToList();
+        foreach (var link in repairs.SelectMany(static repair => repair.From.SelectMany(from => repair.To.Select(to => (from, to)))))
             _cutSince.Remove(link);
         _seen = (cluster.Faults.Count, cluster.IsHealed);
         for (var from = 0; from < cluster.Nodes.Count; from++)
@@ -55,6 +55,9 @@ internal sealed class MinorityHoldsBackChecker(Simulator simulator) : IChecker, 
     public void OnWriting(int node, Cell cell, Now now)
     {
         if (cell.Key.Kind != CellKind.Status || Evidence.Writes.Find(cell) is not { IsClaim: true } claim) return;
+
+        // A link may have been repaired and cut again since the last look.
+        Look(simulator);
         var planner = simulator.Nodes[node];
         if (FindOtherSide(planner) is not { } others || Owners.Cells(planner, claim.Workflow) is not { Root: { } root } cells) return;
         if (Evidence.Disruptions.Affected(node, claim.At, claim.At, Disruption.Stall | Disruption.DiskFull)) return;

@@ -149,7 +149,8 @@ class Attempt:
                 workflow = fields_of_workflow(result.document, result.input)
                 size = sum(len(text.encode()) for text in workflow.values())
             else:
-                reject_lost_data(result, self._handler._parameters.result_hint, "The result")
+                if self._handler is not None:
+                    reject_lost_data(result, self._handler._parameters.result_hint, "The result")
                 workflow, output = None, write_json(result, "The result")
                 size = len(output.encode())
         except Exception as error:
