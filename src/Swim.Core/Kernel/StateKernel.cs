@@ -381,9 +381,34 @@ internal sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCor
 
     private void Release()
     {
-        while (_held.TryRelease(out var released)) Emit(released!);
+        while (_held.TryRelease(out var released))
+        {
+            if (WithoutAbandonedRequests(released!) is { } output) Emit(output);
+        }
+
         if (Assertions.Enabled)
             Assertions.Check(_held.Count == 0 || Durable < Appended, "outputs are held only while an appended record is not yet durable");
+    }
+
+    // While the log is slow, repair requests time out and are repeated before they have left. Together they would exceed the window.
+    private Output? WithoutAbandonedRequests(Output output)
+    {
+        if (output is not SendToPeer { Message: RepairAsk or PeerBatch } send) return output;
+        var parts = PeerBatch.PartsOf(send.Message);
+        List<PeerMessage>? kept = null;
+        for (var at = 0; at < parts.Count; at++)
+        {
+            if (parts[at] is RepairAsk ask && !replica.AwaitsResponse(send.To, ask)) kept ??= [.. parts.Take(at)];
+            else kept?.Add(parts[at]);
+        }
+
+        return kept switch
+        {
+            null => output,
+            [] => null,
+            [var only] => new SendToPeer(send.To, only),
+            _ => new SendToPeer(send.To, new PeerBatch(kept)),
+        };
     }
 
     private void TrackRecord(long position, TouchedBuckets buckets)

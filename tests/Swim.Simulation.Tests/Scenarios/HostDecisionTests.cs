@@ -152,6 +152,44 @@ public sealed class HostDecisionTests
         Assert.Contains("isn't flagged", checker.FindViolation(_cluster), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_checker_expects_no_flag_for_the_stale_copy_of_a_deleted_job()
+    {
+        _cluster.Deployment = new Deployment(_cluster, spares: 0);
+        var checker = DatabaseDiscovery.Start(_cluster);
+        Start();
+        var (id, _) = SubmitAndWait();
+        Run(1);
+        var stale = _cluster.Owners.Of(id).Last();
+        _cluster.Inflict(new CrashFault(stale.Index, LosesPower: false));
+        _cluster.Owners.Of(id).First().Ask(new DeleteCommand(Caller.Namespace, id), static _ => { });
+        Run(5);
+        Assert.Same(stale, Assert.Single(_cluster.Nodes, node => node.LastReplica!.Find(id) is not null));
+
+        // A hung disk can delay the acknowledgment until after the deletion.
+        _cluster.Notices.Count(0, new AcknowledgedWithoutCopies(id));
+
+        Assert.Null(checker.FindViolation(_cluster));
+    }
+
+    [Fact]
+    public void Repair_requests_that_time_out_behind_a_hung_disk_are_not_sent_when_it_recovers()
+    {
+        var checker = new BackpressureBoundedChecker();
+        _cluster.Watchers.Add(checker);
+        _cluster.World.Observers.Add(checker);
+
+        // Without periodic repairs, each overdue push is repaired on its own, again and again.
+        _cluster.World.Settings = static drawn => drawn with { RepairPeriod = TimeSpan.FromHours(1) };
+        Start(shedsLoad: false);
+        _cluster.Inflict(new HungDiskFault(0, TimeSpan.FromSeconds(6)));
+        var jobs = Enumerable.Range(0, 60).Select(_ => Submit()).ToList();
+        Run(9);
+
+        Assert.Null(checker.FindViolation(_cluster));
+        Assert.All(jobs, job => Assert.NotNull(Peer.Replica!.Find(job)));
+    }
+
     private SoleCopiesAreFlaggedChecker IsolatePod(bool hasRegistered = true)
     {
         _cluster.Deployment = new Deployment(_cluster, spares: 0);

@@ -12,7 +12,6 @@ namespace Swim.Simulation.Checkers;
 internal sealed class BackpressureBoundedChecker : IChecker, IObserver, IWatcher
 {
     private readonly Dictionary<(int From, int To), (long Ticks, int Asks)> _asked = [];
-    private readonly HashSet<(int Node, int Bucket)> _dropped = [];
     private Simulator? _cluster;
     private string? _violation;
 
@@ -36,15 +35,10 @@ internal sealed class BackpressureBoundedChecker : IChecker, IObserver, IWatcher
     }
 
     /// <inheritdoc/>
-    public void OnAppended(int node, ReadOnlyMemory<byte> record) =>
-        _dropped.UnionWith(LoggedRecord.Read(record).DroppedBuckets.Select(bucket => (node, bucket)));
-
-    /// <inheritdoc/>
     public void OnSent(int from, int to, PeerMessage message)
     {
         if (_violation is not null) return;
-        // Dropping a bucket cancels its request and frees a place in the window, although the request may still be waiting for the log.
-        if (message is RepairAsk ask && !_dropped.Remove((from, ask.Bucket))) Count(from, to);
+        if (message is RepairAsk) Count(from, to);
         // A page ends with the cell that fills it.
         if (message is RepairCells { Frame.Cells: var page } && BytesOf(page.SkipLast(1)) >= DeltaFrame.CellsBytesMax) _violation = $"n{from} sends n{to} a page of {BytesOf(page)} bytes of cells";
         if (Frames.Of(message).Sum(static frame => BytesOf(frame.Cells)) is var bytes && bytes > PeerCodec.FrameBytesMax) _violation = $"n{from} sends n{to} {bytes} bytes of cells in one {message.GetType().Name}";

@@ -1,5 +1,6 @@
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Simulation.Nodes;
 
 namespace Swim.Simulation.Checkers;
@@ -40,5 +41,10 @@ internal sealed class SoleCopiesAreFlaggedChecker : IChecker, IWatcher
     }
 
     private static IEnumerable<SimNode> HoldersOf(Simulator cluster, WorkflowId id) =>
-        cluster.Nodes.Where(node => node.LastReplica?.Find(id) is not null);
+        cluster.Nodes.Where(node => node.LastReplica?.Find(id) is { } copy && !WasDeleted(cluster, copy));
+
+    // A copy on a node that has missed the deletion needs no protection. The tombstone of an earlier use of the ID doesn't count.
+    private static bool WasDeleted(Simulator cluster, WorkflowCells copy) => cluster.Nodes.Any(node =>
+        node.LastReplica?.FindInMemory(Buckets.BucketOf(copy.Id.Place))?.Tombstones.Find(copy.Id) is { } tombstone
+        && tombstone.Timestamp >= copy.Created);
 }

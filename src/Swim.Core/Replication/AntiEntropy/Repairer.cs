@@ -83,6 +83,9 @@ internal sealed class Repairer(
     /// <summary>Dequeues the next bucket for which a peer was sent, unrequested, everything that it was missing.</summary>
     public bool TryTakeSupplied(out (NodeId Peer, int Bucket) supplied) => _supplied.TryDequeue(out supplied);
 
+    /// <summary>Returns false if the repair request has been answered, cancelled or abandoned with its exchange.</summary>
+    public bool AwaitsResponse(NodeId peer, RepairAsk ask) => FindAwaitedRepair(peer, ask.Bucket, ask.Request) is not null;
+
     /// <summary>Opens an exchange over all shared buckets, unless such an exchange is already in progress.</summary>
     public void Open(NodeId peer)
     {
