@@ -24,6 +24,9 @@ internal sealed record ScheduleInCode(string Namespace, string Name, Func<ValueJ
     /// <summary>Gets the lambda of a recurring job, or null for a flow.</summary>
     public LambdaExpression? Call { get; init; }
 
+    /// <summary>Gets the function that writes the job or flow without the schedule's name and options. It is null for a removal.</summary>
+    public Func<ValueJson, HandlerLookup, Submission>? WriteCall { get; init; }
+
     /// <summary>The headers that the call sets explicitly.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; init; } = HeaderRules.None;
 }
@@ -36,20 +39,6 @@ internal sealed record DeclaredSchedule(ScheduleDeclaration Declaration, CreateS
 {
     /// <summary>Gets the headers that the declaration names, including those that it removes with a null value.</summary>
     public IEnumerable<string> NamedHeaders { get; init; } = [];
-
-    /// <summary>Gets whether the schedule runs a typed flow, whose document is named after the schedule.</summary>
-    public bool IsFlow { get; init; }
-
-    /// <summary>Returns true if the other declaration differs from this one only in its name.</summary>
-    public bool IsRenameOf(ScheduleDeclaration other)
-    {
-        if (Request is null) return false;
-        var renamed = new CreateScheduleRequest(Request) { Name = other.Name };
-        var member = $"\"name\":\"{Request.Name}\"";
-        if (IsFlow && Request.Document.Split(member, 2) is [var before, var after])
-            renamed.Document = $"{before}\"name\":\"{other.Name}\"{after}";
-        return DeclaredSchedules.HashOf(renamed) == other.Hash;
-    }
 }
 
 /// <summary>
@@ -67,7 +56,10 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
 
     private readonly List<string> _errors = [];
 
-    /// <summary>Gets an ID that changes whenever the application is built from other sources.</summary>
+    /// <summary>Gets the name of the entry assembly.</summary>
+    public static string Program { get; } = Assembly.GetEntryAssembly()?.GetName().Name ?? "";
+
+    /// <summary>Gets an ID that changes whenever the entry assembly is built from other sources.</summary>
     public static string Build { get; } = Assembly.GetEntryAssembly()?.ManifestModule.ModuleVersionId.ToString("N") ?? "";
 
     public string Application { get; } = services.GetRequiredService<IOptions<SwimWorkerOptions>>().Value.Application
@@ -103,7 +95,7 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
     }
 
     /// <summary>Returns the hash of a schedule's settings, which doesn't depend on the order of its labels and headers.</summary>
-    public static string HashOf(CreateScheduleRequest request)
+    private static string HashOf(CreateScheduleRequest request)
     {
         var sorted = request.Clone();
         sorted.Labels.Clear();
@@ -130,8 +122,14 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
     private DeclaredSchedule? Read(ScheduleInCode schedule, ValueJson json)
     {
         var namespaceName = string.IsNullOrEmpty(schedule.Namespace) ? DefaultNamespace : schedule.Namespace;
-        var declaration =
-            new ScheduleDeclaration { Application = Application, Namespace = namespaceName, Name = schedule.Name, Build = Build };
+        var declaration = new ScheduleDeclaration
+        {
+            Application = Application,
+            Namespace = namespaceName,
+            Name = schedule.Name,
+            Program = Program,
+            Build = Build,
+        };
         if (!ScheduleSyntax.IsName(schedule.Name))
             _errors.Add($"'{schedule.Name}' cannot be the name of a schedule: use {ScheduleSyntax.NameRule}.");
         try
@@ -141,7 +139,18 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
             if (request is not null) HeaderRules.ValidateAndCopy(request.Headers, headers!, schedule.Name);
             if (request is not null) services.GetRequiredService<EnqueueHooks>().AddFailureHandler(request, handlers.Lookup);
             if (request is not null) VaryingArgumentFinder.RejectClockReading(request.InputJson);
-            return CreateDeclared(declaration, request) with { NamedHeaders = schedule.Headers.Keys, IsFlow = schedule.Call is null };
+            if (schedule.WriteCall?.Invoke(json, handlers.Lookup).Request is { } call)
+            {
+                declaration.CallHash = HashOf(new CreateScheduleRequest
+                {
+                    Namespace = namespaceName,
+                    Document = call.Document,
+                    InputJson = call.InputJson,
+                    Headers = { request!.Headers },
+                });
+            }
+
+            return CreateDeclared(declaration, request) with { NamedHeaders = schedule.Headers.Keys };
         }
         catch (Exception error) when (error is ArgumentException or InvalidOperationException or NotSupportedException)
         {

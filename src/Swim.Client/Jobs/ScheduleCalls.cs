@@ -103,8 +103,10 @@ public static class ScheduleCalls
         if ((options.Backoff ?? options.MaxBackoff) is not null)
             throw new ArgumentException("Backoff and MaxBackoff are for jobs. In a flow, give the steps WithRetry.", nameof(options));
         var flowOptions = new FlowOptions { Name = name, Timeout = options.Timeout, Priority = options.Priority };
-        return CreateSchedule(
-            name, cron, options, (json, lookup) => FlowRuns.Write(flow, input, flowOptions with { Json = json.Options }, json, lookup));
+        return CreateSchedule(name, cron, options, WriterOf(flowOptions)) with { WriteCall = WriterOf(FlowOptions.Default) };
+
+        Func<ValueJson, HandlerLookup, Submission> WriterOf(FlowOptions run) =>
+            (json, lookup) => FlowRuns.Write(flow, input, run with { Json = json.Options }, json, lookup);
     }
 
     internal static ScheduleInCode OfJob(string name, string cron, LambdaExpression lambda, ScheduleOptions options)
@@ -119,9 +121,10 @@ public static class ScheduleCalls
             Timeout = options.Timeout,
             Priority = options.Priority,
         };
-        var schedule = CreateSchedule(
-            name, cron, options, (json, lookup) => JobDocument.Write(call, job, json, lookup, JobDocument.ScheduledAttempts));
-        return schedule with { Call = lambda };
+        return CreateSchedule(name, cron, options, WriterOf(job)) with { Call = lambda, WriteCall = WriterOf(new JobOptions()) };
+
+        Func<ValueJson, HandlerLookup, Submission> WriterOf(JobOptions run) =>
+            (json, lookup) => JobDocument.Write(call, run, json, lookup, JobDocument.ScheduledAttempts);
     }
 
     private static ScheduleInCode CreateSchedule(

@@ -16,7 +16,7 @@ internal sealed class ScheduleKeeper : PeriodicService
     public static readonly TimeSpan WarningDelay = TimeSpan.FromHours(1);
 
     private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromMinutes(1));
-    private static readonly TimeSpan PendingPausePeriod = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PauserPeriod = TimeSpan.FromSeconds(10);
 
     private readonly List<ScheduleReconciler> _reconcilers;
     private readonly UndeclaredSchedulePauser _pauser;
@@ -61,7 +61,7 @@ internal sealed class ScheduleKeeper : PeriodicService
         UpdateProblem();
         _failures = shouldRetry ? _failures + 1 : 0;
         if (shouldRetry) return Backoff.After(_failures, TimeSpan.Zero);
-        return _pauser.IsPausePending ? PendingPausePeriod : null;
+        return _pauser.ShouldRunSoon ? PauserPeriod : null;
     }
 
     private void UpdateProblem() =>

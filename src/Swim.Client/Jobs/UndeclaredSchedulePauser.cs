@@ -27,23 +27,25 @@ internal sealed class UndeclaredSchedulePauser(DeclaredSchedules declared, SwimC
     private HashSet<ScheduleKey> _omitted = [];
     private List<ScheduleDeclaration> _declaredElsewhere = [];
     private Dictionary<ScheduleKey, DateTimeOffset> _undeclaredSince = [];
-    private DateTimeOffset? _startedAt;
     private DateTimeOffset? _nextSearch;
-    private bool _hasSearchedInRound;
+    private bool _isSearchIncomplete;
+    private bool _canPause;
+
+    // True once this round has searched on behalf of a schedule that is about to start.
+    private bool _hasSearchedForStart;
 
     /// <summary>Gets the reason why the cluster rejects a pause, or null.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>Gets whether a schedule will soon be paused, unless an instance declares it first.</summary>
-    public bool IsPausePending => _undeclaredSince.Count > 0 && Problem is null;
+    /// <summary>Gets whether a pause is pending, or a new schedule is waiting for a complete search.</summary>
+    public bool ShouldRunSoon => (_undeclaredSince.Count > 0 && Problem is null) || (_hasSearchedForStart && _isSearchIncomplete);
 
     private DateTimeOffset Now => client.Environment.Time.GetUtcNow();
 
     /// <summary>Begins a round of <see cref="ScheduleKeeper"/>, and pauses the schedules that have been undeclared long enough.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {
-        _hasSearchedInRound = false;
-        _startedAt ??= Now;
+        _hasSearchedForStart = false;
         try
         {
             if (Now >= (_nextSearch ??= Now + PauseDelay)) await SearchAsync(cancel).ConfigureAwait(false);
@@ -64,27 +66,43 @@ internal sealed class UndeclaredSchedulePauser(DeclaredSchedules declared, SwimC
     /// <summary>Returns the reason why a schedule must not be created or resumed yet, or null.</summary>
     public async Task<string?> FindReasonToWaitAsync(DeclaredSchedule schedule, CancellationToken cancel)
     {
-        if (!_hasSearchedInRound)
+        // The round's own search may have failed, and it came before the removals.
+        if (!_hasSearchedForStart)
         {
             await SearchAsync(cancel).ConfigureAwait(false);
             await CompareAsync(cancel).ConfigureAwait(false);
+            _hasSearchedForStart = true;
         }
 
-        if (_declaredElsewhere.Find(other => MayReplace(schedule, other)) is { } old)
-            return $"It may replace '{old.Name}', which another instance of this application still declares. Finish the rollout.";
-        return IsPausePending
-            ? $"It may replace '{_undeclaredSince.Keys.First().Name}', which no instance declares and is paused first."
-            : null;
+        return _isSearchIncomplete
+            ? "It may replace a schedule that is stored on unreachable members. Start those members, or remove them with 'swim remove'."
+            : _omitted.Select(old => FindReasonToWaitFor(old, schedule.Declaration)).FirstOrDefault(static reason => reason is not null);
     }
 
     private static ScheduleKey KeyOf(ScheduleDeclaration declaration) => (declaration.Namespace, declaration.Name);
 
-    // A schedule that was renamed and changed looks like a new one, so it waits for any schedule that this build has dropped. Instances
-    // can also differ permanently, because they have different roles. So unless the old schedule is removed explicitly, the wait is
-    // limited to instances of another build, and to the time that a rollout can take.
-    private bool MayReplace(DeclaredSchedule schedule, ScheduleDeclaration other) => !other.Removes
-        && (schedule.IsRenameOf(other) || _local.ContainsKey(KeyOf(other))
-            || (other.Build != DeclaredSchedules.Build && Now - _startedAt < ScheduleKeeper.WarningDelay));
+    // An instance with an earlier release of Swim reports neither its program nor its build.
+    private static bool IsFromOtherVersion(ScheduleDeclaration other) =>
+        other.Build != DeclaredSchedules.Build && (other.Program.Length == 0 || other.Program == DeclaredSchedules.Program);
+
+    // A schedule that was renamed and changed looks like a new one, so it waits for any schedule that this version has dropped. But a
+    // schedule that this build or another program declares may belong to another role, and stay. It counts only if it has the same call.
+    private string? FindReasonToWaitFor(ScheduleKey old, ScheduleDeclaration starting)
+    {
+        var others = _declaredElsewhere.FindAll(other => KeyOf(other) == old);
+        var keepers = others.FindAll(static other => !other.Removes);
+        if (_local.ContainsKey(old)) return $"It may replace '{old.Name}', which is deleted first, once no instance declares it.";
+        if (keepers.Exists(other => other.CallHash == starting.CallHash) || (keepers.Count > 0 && keepers.TrueForAll(IsFromOtherVersion)))
+        {
+            return $"It may replace '{old.Name}', which another instance of this application still declares. Finish the rollout. If the "
+                + "instances differ on purpose, declare both schedules in all of them, or set a different Application for each kind.";
+        }
+
+        // This includes the case that a member didn't respond, so that the schedule may still be declared there.
+        return others.Count == 0 && _canPause && Problem is null
+            ? $"It may replace '{old.Name}', which is paused first, once the members confirm that no instance declares it."
+            : null;
+    }
 
     private async Task SearchAsync(CancellationToken cancel)
     {
@@ -96,7 +114,7 @@ internal sealed class UndeclaredSchedulePauser(DeclaredSchedules declared, SwimC
             DeclaredBy = declared.Application,
             PageSize = PageSize,
         };
-        var omitted = new HashSet<ScheduleKey>();
+        var (omitted, isIncomplete) = (new HashSet<ScheduleKey>(), false);
         do
         {
             var page = await client.ListSchedulesAsync(request, cancel).ConfigureAwait(false);
@@ -104,10 +122,11 @@ internal sealed class UndeclaredSchedulePauser(DeclaredSchedules declared, SwimC
                 from schedule in page.Schedules
                 where schedule.Namespace.Length > 0 && IsActiveAndOmitted(schedule.Namespace, schedule)
                 select (schedule.Namespace, schedule.Name));
+            isIncomplete |= page.Incomplete;
             request.PageToken = page.NextPageToken;
         }
         while (request.PageToken.Length > 0);
-        (_omitted, _hasSearchedInRound) = (omitted, true);
+        (_omitted, _isSearchIncomplete) = (omitted, isIncomplete);
     }
 
     // A schedule that an instance removes isn't undeclared, because that instance deletes it.
@@ -118,6 +137,7 @@ internal sealed class UndeclaredSchedulePauser(DeclaredSchedules declared, SwimC
         {
             var all = await client.ListDeclarationsAsync(@namespace, cancel).ConfigureAwait(false);
             elsewhere.AddRange(all.Schedules.Where(other => other.Application == declared.Application && _omitted.Contains(KeyOf(other))));
+            _canPause = all.CanPauseUndeclared;
             isComplete &= all is { CanPauseUndeclared: true, Incomplete: "" };
         }
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Node.Embedding;
 
 namespace Swim.Application.Tests.Schedules;
@@ -90,30 +91,35 @@ public sealed class UndeclaredScheduleTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public async Task A_schedule_that_is_renamed_and_changed_waits_for_the_rollout(bool isRemoved)
+    public async Task A_schedule_that_is_renamed_and_changed_waits_for_the_rollout_however_long_it_takes(bool isRemoved)
     {
         await using var cluster = Start(out var journal, swim => Declare(isRemoved ? swim.RemoveSchedule("old") : swim, "new", false));
         var old = await OtherVersionAsync(static swim => swim.AddSchedule<Mailer>("old", "25 * * * * *", m => m.Send(2)));
         if (!isRemoved) old.Declaration.Build = "earlier";
-        using (await ConnectAsync(cluster, old))
-        {
-            await cluster.Client.DeleteScheduleAsync(New);
-            await cluster.Client.CreateScheduleAsync(old.Request!);
-            await StepAsync(cluster, TimeSpan.FromMinutes(4));
-            Assert.Equal("old", Assert.Single((await cluster.Client.ListSchedulesAsync(new())).Schedules).Name);
-        }
 
-        await StepAsync(cluster, TimeSpan.FromMinutes(4));
+        await RollOutAsync(cluster, old, TimeSpan.FromMinutes(62));
 
-        Assert.False((await cluster.Client.GetScheduleAsync(New)).Paused);
+        Assert.Equal(68, journal.Lines.Count);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_schedule_whose_name_and_options_change_in_the_configuration_waits_for_the_rollout(bool isFlow)
+    {
+        await using var cluster = Start(out var journal, swim => Declare(swim, "new", isFlow));
+        var options = new ScheduleOptions { Timeout = TimeSpan.FromMinutes(5), Overlap = ScheduleOverlap.Queue };
+        var old = await OtherVersionAsync(swim => Declare(swim, "old", isFlow, options));
+
+        await RollOutAsync(cluster, old, TimeSpan.FromMinutes(2));
+
         Assert.Equal(8, journal.Lines.Count);
     }
 
-    [Fact]
-    public async Task A_different_schedule_starts_while_another_role_of_the_same_build_runs_its_own()
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_different_schedule_starts_while_another_role_or_program_runs_its_own(bool isOtherProgram)
     {
         await using var cluster = Start(out _, static swim => Declare(swim, "new", isFlow: false));
         var old = await OtherVersionAsync(static swim => swim.AddSchedule<Mailer>("old", "25 * * * * *", m => m.Send(2)));
+        if (isOtherProgram) (old.Declaration.Program, old.Declaration.Build) = ("Shop.Worker", "other");
         using var instance = await ConnectAsync(cluster, old);
         await cluster.Client.DeleteScheduleAsync(New);
         await cluster.Client.CreateScheduleAsync(old.Request!);
@@ -121,6 +127,38 @@ public sealed class UndeclaredScheduleTests
         await StepAsync(cluster, TimeSpan.FromMinutes(4));
 
         Assert.Equal([false, false], (await cluster.Client.ListSchedulesAsync(new())).Schedules.Select(static schedule => schedule.Paused));
+    }
+
+    [Fact]
+    public async Task A_new_schedule_waits_while_a_member_that_may_declare_the_old_one_does_not_respond()
+    {
+        await using var cluster = Clusters.Mailing(
+            out _, static swim => swim.Configure(static options => options.Application = "shop"), new() { Nodes = 3 });
+        var starting = await OtherVersionAsync(static swim => Declare(swim, "new", isFlow: false));
+        await cluster.Client.CreateScheduleAsync(Yearly("old", "shop"));
+        var pauser = new UndeclaredSchedulePauser(
+            cluster.Services.GetRequiredService<DeclaredSchedules>(), cluster.ClientOf(0), NullLogger.Instance);
+
+        await cluster.PartitionAsync(0);
+
+        Assert.NotEmpty((await cluster.ClientOf(0).ListDeclarationsAsync("default", CancellationToken.None)).Incomplete);
+        Assert.Contains("It may replace", await pauser.FindReasonToWaitAsync(starting, CancellationToken.None));
+    }
+
+    // Takes six minutes longer than the duration, and asserts that only one of the two names is active before and after the handover.
+    private static async Task RollOutAsync(SwimTestCluster cluster, DeclaredSchedule old, TimeSpan duration)
+    {
+        using (await ConnectAsync(cluster, old))
+        {
+            await cluster.Client.DeleteScheduleAsync(New);
+            await cluster.Client.CreateScheduleAsync(old.Request!);
+            await cluster.AdvanceAsync(duration);
+            await StepAsync(cluster, TimeSpan.FromMinutes(2));
+            Assert.Equal("old", Assert.Single((await cluster.Client.ListSchedulesAsync(new())).Schedules).Name);
+        }
+
+        await StepAsync(cluster, TimeSpan.FromMinutes(4));
+        Assert.Equal("new", Assert.Single((await cluster.Client.ListSchedulesAsync(new())).Schedules, static one => !one.Paused).Name);
     }
 
     private static SwimTestCluster Start(out Journal journal, Action<SwimBuilder> declare) =>
@@ -132,10 +170,10 @@ public sealed class UndeclaredScheduleTests
         for (var step = 0; step < Math.Round(time.TotalSeconds / 10); step++) await cluster.AdvanceAsync(TimeSpan.FromSeconds(10));
     }
 
-    private static void Declare(SwimBuilder swim, string name, bool isFlow)
+    private static void Declare(SwimBuilder swim, string name, bool isFlow, ScheduleOptions? options = null)
     {
-        if (isFlow) swim.AddSchedule(name, "25 * * * * *", Sending, 1);
-        else swim.AddSchedule<Mailer>(name, "25 * * * * *", m => m.Send(1));
+        if (isFlow) swim.AddSchedule(name, "25 * * * * *", Sending, 1, options);
+        else swim.AddSchedule<Mailer>(name, "25 * * * * *", m => m.Send(1), options);
     }
 
     private static async Task<DeclaredSchedule> OtherVersionAsync(Action<SwimBuilder> declare)
