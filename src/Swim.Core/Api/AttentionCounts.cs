@@ -30,9 +30,9 @@ internal sealed class AttentionCounts
     /// <summary>Returns the number of runs that are stuck for this reason. Each stuck run has exactly one.</summary>
     public int CountOf(StuckReason reason) => _runs.Where(entry => entry.Key.Stuck == reason).Sum(static entry => entry.Value);
 
-    public void Add(Concerns concerns, StuckReason stuck)
+    public void Add(Concerns concerns, StuckReason stuck, int runs = 1)
     {
-        if (concerns != Concerns.None) _runs[(concerns, stuck)] = _runs.GetValueOrDefault((concerns, stuck)) + 1;
+        if (concerns != Concerns.None) _runs[(concerns, stuck)] = _runs.GetValueOrDefault((concerns, stuck)) + runs;
     }
 
     public void AddWaiting(WaitingTasks tasks, long nowMs)

@@ -27,6 +27,9 @@ internal sealed class AttentionMonitor(
     // Null until the first read.
     private long? _nextScanTicks;
 
+    /// <summary>Returns the number of archived runs with a failed compensation that this node plans.</summary>
+    public Func<int>? CountArchivedFailedUndos { get; set; }
+
     /// <summary>Returns the latest counts, or null while the first scan is still in progress.</summary>
     public AttentionCounts? Read()
     {
@@ -41,6 +44,7 @@ internal sealed class AttentionMonitor(
         if (_nextScanTicks is not { } dueTicks || turn.Now.Ticks < dueTicks) return;
         var scan = _scan ??= BeginScan();
         if (!RunStep(scan)) return;
+        scan.Counts.Add(Concerns.RollbackFailed, StuckReason.None, CountArchivedFailedUndos?.Invoke() ?? 0);
         (_latest, _scan) = (scan.Counts, null);
         _nextScanTicks = turn.Now.After(PauseMin + (scan.Steps * PausePerStep));
     }

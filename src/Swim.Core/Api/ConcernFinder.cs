@@ -58,9 +58,10 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
     /// <summary>The total number of tasks in the open workflows that were examined.</summary>
     public long TasksSeen { get; private set; }
 
-    /// <summary>Returns the concerns that follow from a workflow's state alone.</summary>
-    public static Concerns OfState(WorkflowState state) =>
-        state is WorkflowState.Failed or WorkflowState.Partial ? Concerns.Failed : Concerns.None;
+    /// <summary>Returns the concerns that follow from a workflow's summary alone, which are all that an archived one can have.</summary>
+    public static Concerns OfState(WorkflowState state, RunFacts? facts) =>
+        (state is WorkflowState.Failed or WorkflowState.Partial ? Concerns.Failed : Concerns.None)
+        | (facts?.Rollback?.Failed > 0 ? Concerns.RollbackFailed : Concerns.None);
 
     public Concerns Of(WorkflowCells cells, RunSummary run) => Of(cells, run, out _);
 
@@ -70,7 +71,7 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
     /// </summary>
     public Concerns Of(WorkflowCells cells, RunSummary run, out StuckReason stuck)
     {
-        var concerns = OfState(run.Outcome) | (run.Facts?.Rollback?.Failed > 0 ? Concerns.RollbackFailed : Concerns.None);
+        var concerns = OfState(run.Outcome, run.Facts);
         _treeWork.Clear();
         _blocked = run.IsHaltedByFork ? cells : null;
         stuck = StuckReason.None;

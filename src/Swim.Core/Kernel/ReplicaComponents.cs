@@ -30,7 +30,8 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
         MemberRemover = new ReplacedMemberRemover(Turn, Store, Writes);
         Commands = new CommandComponents(this);
         History = new HistoryMaintenance(
-            Turn, Store, Replicator, Writes.Memory, new ArchivingPolicy(Turn, Runs, Replicator.Acks, DuePlans));
+            Turn, Store, Replicator, Writes.Memory, new ArchivingPolicy(Turn, Store, Runs, Replicator.Acks, DuePlans));
+        Commands.Attention.CountArchivedFailedUndos = History.FailedUndos.Read;
         Inputs = new ReplicaInputs(this);
         Store.Resources.QuarantinedRoots.UnionWith(settings.Offenders);
         Store.WorkflowOpened = OnOpened;

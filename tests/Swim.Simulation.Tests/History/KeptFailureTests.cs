@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 using Swim.Simulation.Tests.Backups;
 using Xunit;
@@ -16,12 +17,20 @@ public sealed class KeptFailureTests
           {"id":"b","depends_on":["a"],"tool":"builtin:fail","arguments":{"message":"$OUTPUT[a]"}}]}
         """;
 
+    private const string RollbackFails = """
+        {"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1},
+            "compensate":{"tool":"builtin:fail","arguments":{"message":"no refund"},"retry":{"max_attempts":1}}},
+          {"id":"b","depends_on":["a"],"tool":"builtin:fail","arguments":{"message":"no"}}]}
+        """;
+
     private static readonly ForgettingOptions Defaults = new()
     {
         DefaultRetention = TimeSpan.FromSeconds(10),
         Grace = TimeSpan.FromSeconds(2),
         HintTtl = TimeSpan.FromSeconds(1),
     };
+
+    private static ListCommand All => new("default", ListPlace.Start, 10, 0, "", "", BucketSet.All());
 
     [Theory, InlineData(false), InlineData(true)]
     public void A_failure_stays_until_it_is_deleted(bool isArchived)
@@ -49,21 +58,63 @@ public sealed class KeptFailureTests
             """;
         var cluster = Start(isArchived: isArchived);
         var race = Submit(cluster, "race", Race);
+        var strays = All with { Search = new([], RollbackView.StrayCode) };
         Submit(cluster, "success", Succeeds);
         cluster.Run(5);
-        Assert.Equal([race], Find());
+        Assert.Equal([race], Find(cluster, strays));
 
         cluster.Run(40);
 
         Assert.Equal((WorkflowState.Succeeded, isArchived), (StateOf(cluster, race), cluster[0].History.Workflows > 0));
-        Assert.Equal([race], Find());
+        Assert.Equal([race], Find(cluster, strays));
         Assert.IsType<Operated>(cluster.Ask(new WaiveCommand("default", race, "")));
         cluster.Run(30);
         Assert.Null(StateOf(cluster, race));
+    }
 
-        IEnumerable<WorkflowId> Find() => Assert.IsType<Listed>(cluster.Ask(
-            new ListCommand("default", ListPlace.Start, 10, 0, "", "", BucketSet.All()) { Search = new([], RollbackView.StrayCode) }))
-            .Workflows.Select(static row => row.Place.Id);
+    [Theory, InlineData(1), InlineData(3)]
+    public void A_failed_compensation_leaves_the_memory_and_is_reported_until_it_is_waived(int nodes)
+    {
+        var cluster = Start(nodes);
+        var run = cluster.SealOne(RollbackFails);
+        cluster.Restart();
+        var reads = cluster[0].History.PacksRead;
+
+        cluster.Run(20);
+
+        Assert.Equal((0, reads), (cluster[0].WorkflowCount, cluster[0].History.PacksRead));
+        AssertReported(1);
+        Assert.Equal(WorkflowState.Failed, StateOf(cluster, run));
+        Assert.IsType<Operated>(cluster.Ask(new WaiveCommand("default", run, "")));
+        AssertReported(0);
+
+        void AssertReported(int count)
+        {
+            Assert.True(cluster.RunUntil(() => Gauge() == count));
+            cluster.Run(5);
+            Assert.Equal(count, Gauge());
+            var overview = Assert.IsType<Overview>(cluster.Ask(new OverviewCommand("default", BucketSet.All())));
+            Assert.Equal(count, overview.Parts.Sum(static part => part.Concerned[int.Log2((int)Concerns.RollbackFailed)]));
+            Assert.Equal(count, Find(cluster, All with { Focus = new(Concerns.RollbackFailed) }).Count);
+            Assert.Equal(count, Find(cluster, All with { Search = new([], RollbackView.FailedCode) }).Count);
+            if (count > 0) Assert.Equal([run], Find(cluster, All with { Search = new([], "no refund") }));
+        }
+
+        int? Gauge() => cluster.Simulator.UpNodes.Sum(static node => node.Replica!.ReadAttention()?.CountOf(Concerns.RollbackFailed));
+    }
+
+    [Fact]
+    public void Below_level_7_a_failed_compensation_stays_in_memory_where_the_previous_release_finds_it()
+    {
+        var cluster = new SealingCluster(joining: 1);
+        cluster.Nodes[0].Upgrade(ClusterVersion.Minimum);
+        cluster.Join();
+        cluster.Run(6);
+        Submit(cluster, "k", RollbackFails);
+
+        cluster.Run(5);
+
+        Assert.Equal(0, cluster[0].History.Workflows);
     }
 
     [Fact]
@@ -213,6 +264,45 @@ public sealed class KeptFailureTests
     }
 
     [Fact]
+    public void Schedules_and_waiting_jobs_give_up_the_writer_ids_of_replaced_nodes()
+    {
+        // With this limit, a bucket is crowded at 8 writer IDs.
+        const int Replacements = 11, Limit = 2;
+        var cluster = new SealingCluster(1 + Replacements, joining: 1 + Replacements,
+            static world => (world.Retention, world.WritersLimit) = (Defaults, Limit));
+        cluster.Nodes[0].UseSeeds([]);
+        cluster.Nodes[0].Start();
+        cluster.Run(6);
+        var schedule = new ScheduleCommand("default", "often", ScheduleAction.Create)
+        {
+            Timing = new("@every 5s"),
+            Definition = Submission("").Definition,
+        };
+        Assert.IsType<ScheduleShown>(cluster.Ask(schedule));
+        var jobs = new List<WorkflowId>();
+        foreach (var (oldest, key) in BackupTrials.KeysIn(schedule.Bucket, Replacements).Index())
+        {
+            var job = Submission(key, """{"tasks":[{"id":"w","wait_for":{"delay":"150s"}}]}""");
+            jobs.Add(Assert.IsType<Submitted>(cluster.Ask(job, oldest)).Id);
+            cluster.Nodes[oldest + 1].UseSeeds([oldest]);
+            cluster.Nodes[oldest + 1].Start();
+            cluster.Run(3);
+            cluster.Nodes[oldest].BeginLeaving();
+            Assert.True(cluster.RunUntil(() => cluster.Nodes[oldest].HasLeft));
+            cluster.Run(4);
+        }
+
+        var bucket = cluster.OwnBucket(jobs[0], Replacements);
+        Assert.True(cluster.RunUntil(() => bucket.Context.WriterCount < 8));
+        Assert.Contains(bucket.UnarchivedCells, static cell => cell is { Key.Kind: CellKind.Schedule, IsReissued: true });
+        Assert.Contains(bucket.Find(jobs[0])!.All, static cell => cell.IsReissued);
+        Assert.True(cluster.RunUntil(() => bucket.Find(jobs[0])?.IsOpen != true, seconds: 150));
+        Assert.Equal(WorkflowState.Succeeded, Assert.IsType<Shown>(cluster.Ask(Get(jobs[0]), Replacements)).View.State);
+        var shown = Assert.IsType<ScheduleShown>(cluster.Ask(new ScheduleCommand("default", "often", ScheduleAction.Get), Replacements));
+        Assert.InRange(cluster.Simulator.TrueMs - shown.View!.Progress.TickMs, 0, 10_000);
+    }
+
+    [Fact]
     public void A_restored_cluster_keeps_the_failures_of_its_backup_and_their_released_keys()
     {
         var cluster = Start();
@@ -264,6 +354,9 @@ public sealed class KeptFailureTests
         Assert.False(submitted.Existing);
         return submitted.Id;
     }
+
+    private static List<WorkflowId> Find(SealingCluster cluster, ListCommand list) =>
+        [.. Assert.IsType<Listed>(cluster.Ask(list)).Workflows.Select(static row => row.Place.Id)];
 
     private static WorkflowState? StateOf(SealingCluster cluster, WorkflowId id) => (cluster.Ask(Get(id)) as Shown)?.View.State;
 }

@@ -1,6 +1,8 @@
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.State;
 using Swim.Simulation.Methods;
+using Swim.Simulation.Tests.History;
 using Xunit;
 using static Swim.Simulation.Methods.Statement;
 
@@ -42,6 +44,31 @@ public sealed class ChildWorkflowTests
         cluster.AssertEnds();
         Assert.Equal(1, Assert.Single(order.Run.Status!.StrayEffects).Step);
         Assert.Equal(cluster.Children[0].Run.Status!.StrayEffects.Count, order.Run.View!.Facts!.Rollback!.Owed);
+    }
+
+    [Fact]
+    public void A_run_with_stray_effects_leaves_the_memory_and_is_kept_and_listed_until_they_are_waived()
+    {
+        var cluster = new MethodCluster(1, adjust: static world =>
+            (world.Archiving, world.Retention) = (SealingCluster.AtOnce, SealingCluster.Keeping(30)))
+        {
+            Ledger = { HasOldWorkers = true },
+        };
+        var run = cluster.Submit([Child, .. Enumerable.Repeat(Abandon, 30), Repeat, Back]).Run.Id;
+        var strays = new ListCommand("default", ListPlace.Start, 10, 0, "", "", BucketSet.All())
+        {
+            Search = new([], RollbackView.StrayCode),
+        };
+        cluster.AssertEnds();
+
+        cluster.Run(80);
+
+        Assert.Equal(0, cluster.Simulator.Nodes[0].Replica!.WorkflowCount);
+        Assert.Equal(run, Assert.Single(Assert.IsType<Listed>(cluster.Ask(strays, 0)).Workflows).Place.Id);
+        Assert.IsType<Operated>(cluster.Ask(new WaiveCommand("default", run, ""), 0));
+        Assert.Empty(Assert.IsType<Listed>(cluster.Ask(strays, 0)).Workflows);
+        cluster.Run(40);
+        Assert.IsType<Refused>(cluster.Ask(SealingCluster.Get(run), 0));
     }
 
     [Fact]

@@ -28,10 +28,11 @@ internal sealed class MethodCluster
     private int _keys;
 
     /// <summary>Starts the members. The spares are machines that join later, or the successors of pods.</summary>
-    public MethodCluster(int members, int spares = 0, bool arePods = false)
+    public MethodCluster(int members, int spares = 0, bool arePods = false, Action<SimWorld>? adjust = null)
     {
         Simulator = new Simulator(1, members + spares);
         Simulator.World.HasLongTurns = true;
+        adjust?.Invoke(Simulator.World);
         if (arePods) Simulator.Deployment = new Deployment(Simulator, spares);
         foreach (var node in Simulator.Nodes.Where(_ => !arePods))
         {

@@ -1,4 +1,6 @@
+using Swim.Core.Primitives;
 using Swim.Simulation.Faults;
+using Swim.Simulation.Tests.History;
 using Xunit;
 
 namespace Swim.Simulation.Tests.Methods;
@@ -43,6 +45,32 @@ public sealed class RingChangeTests
         cluster.AssertGoOn(orders);
         cluster.Await(() => cluster.Simulator.Nodes.Take(pods).All(static pod => pod.HasLeft));
 
+        cluster.AssertGoOn(orders);
+        cluster.AssertEnds();
+    }
+
+    [Theory, InlineData(1), InlineData(3)]
+    [Trait("Speed", "Long")]
+    public void Open_runs_give_up_the_writer_ids_of_replaced_nodes(int size)
+    {
+        // With this limit, a bucket is crowded at 8 writer IDs.
+        const int Replacements = 14, Limit = 2;
+        var cluster = new MethodCluster(size, Replacements, adjust: static world =>
+            (world.WritersLimit, world.Retention) = (Limit, SealingCluster.Keeping(60)));
+        var orders = cluster.BeginOrders(approvals: Replacements + 1);
+
+        for (var oldest = 0; oldest < Replacements; oldest++)
+        {
+            cluster.Inflict(new JoinFault(oldest + size));
+            cluster.Run(3);
+            cluster.Inflict(new LeaveFault(oldest) { StayMin = 1 });
+            cluster.Await(() => cluster.Simulator.Nodes[oldest].HasLeft);
+            cluster.AssertGoOn(orders);
+            cluster.Run(4);
+        }
+
+        cluster.Await(() => cluster.Simulator.UpNodes.All(node => orders.TrueForAll(
+            order => node.Replica!.FindInMemory(Buckets.BucketOf(order.Run.Id.Place))!.Context.WriterCount < 8)));
         cluster.AssertGoOn(orders);
         cluster.AssertEnds();
     }

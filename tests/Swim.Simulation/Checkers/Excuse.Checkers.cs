@@ -149,6 +149,9 @@ internal sealed partial record Excuse
         "a node is trying to replicate a workflow that all other nodes have deleted. The node was unreachable during the deletion, "
         + "was restored from an old backup");
 
+    public static Excuse GapNeverCloses { get; } = new(nameof(GapNeverCloses), "docs/internals/history.md",
+        "A gap never closes if its writes were lost with their only copy.");
+
     public static Excuse CrowdedContext { get; } = new(nameof(CrowdedContext), "docs/internals/state.md",
         "From 48 writers on, outdated entries that no cell names are dropped at once, even while a member is down.");
 

@@ -6,8 +6,8 @@ namespace Swim.Core.Replication;
 
 /// <summary>
 /// Frees the writer IDs of workflows that never expire. An ID stays in a bucket's causal context as long as a cell refers to it, so kept
-/// failures would eventually fill the context (<c>WriterCap</c>). In a crowded bucket, an owner therefore writes their cells again under
-/// its own ID. See "Kept workflows give up their writer IDs" in docs/internals/state.md.
+/// failures, open workflows and schedules would eventually fill the context (<c>WriterCap</c>). In a crowded bucket, an owner therefore
+/// writes their cells again under its own ID. See "Kept workflows give up their writer IDs" in docs/internals/state.md.
 /// </summary>
 /// <remarks>
 /// A reissued cell differs from the original only in its dot, and wins against it because its writer ID is younger. It loses against every
@@ -43,10 +43,13 @@ internal sealed class CellReissuer(TurnContext turn, CellStore store, Replicatio
     }
 
     // The first run of a chain and a run with a failed compensation stay without a mark.
-    private static bool IsKept(WorkflowCells? root) =>
-        root is { Submission: not null, IsQuarantined: false } && !ScheduleVersions.IsSchedule(root.Id) && !DerivedRun.Of(root).IsIdleJob
-        && DerivedRun.Of(root).Summary is { } run && run.Outcome.IsTerminal()
-        && (root.HasKeptMark || root.OutlivingRun is not null || run.Facts?.Rollback is { Failed: > 0 });
+    private static bool IsKept(WorkflowCells? root)
+    {
+        if (root is not { IsQuarantined: false }) return false;
+        if (ScheduleVersions.IsSchedule(root.Id)) return ScheduleVersions.Exists(root);
+        return DerivedRun.Of(root).Summary is { } run
+            && (!run.Outcome.IsTerminal() || root.HasKeptMark || root.OutlivingRun is not null || run.Facts?.Rollback is { Failed: > 0 });
+    }
 
     private bool CanReissue(Cell cell) => store.Writers.IsSuperseded(cell.Dot.Writer)
         && WriterId.BirthOf(cell.Dot.Writer) < WriterId.BirthOf(store.Writer) && WriterId.WasTakenAfter(store.Writer, cell.Timestamp);

@@ -230,10 +230,12 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
     private static Lifetime LifetimeOf(ArchiveGroup archiveGroup) => archiveGroup switch
     {
         { Workflows: [], Tombstones: [var only] } when CancellationRecord.IsStoredIn(only) => Lifetime.KeyRecord,
-        { Tombstones: [] } when archiveGroup.Workflows.TrueForAll(static cells => cells.Lineage is not null || cells.HasKeptMark) =>
+        { Tombstones: [] } when archiveGroup.Workflows.TrueForAll(static cells => cells.Lineage is not null || IsKept(cells)) =>
             Lifetime.Kept,
         _ => Lifetime.Expiring,
     };
+
+    private static bool IsKept(WorkflowCells root) => root.HasKeptMark || ArchivingPolicy.HasUnsettledEffects(root);
 
     private IEnumerable<Step> EncodeGroups(List<GroupSnapshot> chosen, HistoryFileContent content, List<EncodedGroup> encoded)
     {

@@ -9,7 +9,7 @@ namespace Swim.Core.State;
 /// Decides which workflows and tombstones can move from memory to a history file. A workflow can be archived once it has finished, isn't in
 /// use, and has no work left for its planner. See docs/internals/history.md.
 /// </summary>
-internal sealed class ArchivingPolicy(TurnContext turn, RunTable runs, ReplicationAcks acks, PlanningWorklist duePlans)
+internal sealed class ArchivingPolicy(TurnContext turn, CellStore store, RunTable runs, ReplicationAcks acks, PlanningWorklist duePlans)
 {
     /// <summary>
     /// Returns a bucket's archivable groups that finished at least <paramref name="quietPeriod"/> ago, keyed by their lowest placement
@@ -28,6 +28,9 @@ internal sealed class ArchivingPolicy(TurnContext turn, RunTable runs, Replicati
             if (!IsArchivable(cells, bucket, FinishedInFuture(cells) ? long.MaxValue : finishedByMs) || isInUse(cells.Id)
                 || !IsGapFree(cells, bucket))
                 return false;
+
+            // Release 0.7.0 doesn't look for these workflows in history files, and the node may still be downgraded.
+            if (HasUnsettledEffects(cells) && !store.System.Level.IsActive(ClusterVersion.V7)) return false;
 
             // This child is left over from a deleted workflow whose key has been used again.
             if (EarlierUseChildren.IsFromEarlierUse(turn, cells)) return false;
@@ -57,16 +60,17 @@ internal sealed class ArchivingPolicy(TurnContext turn, RunTable runs, Replicati
     public static bool IsArchivable(WorkflowCells cells, Bucket bucket, long finishedByMs) =>
         HasFinished(cells, finishedByMs) && HasAncestors(cells, bucket);
 
+    /// <summary>Returns true if the workflow has a failed compensation or a stray effect, which an operator must settle.</summary>
+    public static bool HasUnsettledEffects(WorkflowCells cells) =>
+        DerivedRun.Of(cells).Summary is { Facts.Rollback.Failed: > 0 } or { HasStrayEffects: true };
+
     // Timestamps that a wrong clock has left in the future must not keep the memory full until that time.
     private bool FinishedInFuture(WorkflowCells cells) => !ScheduleClock.IsSchedule(cells.Id) && !cells.IsQuarantined
         && DerivedRun.Of(cells).Summary?.FinishedMs > turn.Now.WallMs + HybridLogicalClock.HoldAheadMs;
 
-    // A workflow with a failed compensation stays in memory, because it is never deleted and every overview counts it. So does a workflow
-    // method whose abandoned step has taken effect anyway (a stray effect), or that is halted because its journal has conflicting versions
-    // (a fork). Those can have succeeded, and their rows in history files have no errors to search for.
+    // A workflow method that is halted because its journal has conflicting versions (a fork) counts as blocked until that is resolved.
     private static bool HasFinished(WorkflowCells cells, long finishedByMs) => !ScheduleClock.IsSchedule(cells.Id) && !cells.IsQuarantined
-        && DerivedRun.Of(cells).Summary is { } run && run.Outcome.IsTerminal() && run.FinishedMs <= finishedByMs
-        && run.Facts?.Rollback is not { Failed: > 0 } && !run.HasStrayEffects && !run.IsHaltedByFork;
+        && DerivedRun.Of(cells).Summary is { } run && run.Outcome.IsTerminal() && run.FinishedMs <= finishedByMs && !run.IsHaltedByFork;
 
     // If a child were archived without its parent, the parent could arrive later and wouldn't find the child.
     private static bool HasAncestors(WorkflowCells cells, Bucket bucket) =>

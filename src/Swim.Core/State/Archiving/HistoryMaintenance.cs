@@ -31,11 +31,14 @@ internal sealed class HistoryMaintenance
         _unreadableExpirer = new UnreadableEntryExpirer(turn, store, replicator);
         _logEraser = new LogEraser(turn, store, loader.Options);
         Eraser = new FileEraser(turn, store, replicator, Archiver, _compactor);
+        FailedUndos = new FailedUndoCounter(turn, store, jobs);
     }
 
     public Archiver Archiver { get; }
 
     public FileEraser Eraser { get; }
+
+    public FailedUndoCounter FailedUndos { get; }
 
     public HistoryLook Statistics => new(
         _store.History.All.Count, _store.History.Bytes, _store.Buckets.Sum(static bucket => (long)(bucket.Archive?.Totals.Workflows ?? 0)))
@@ -53,6 +56,7 @@ internal sealed class HistoryMaintenance
         _remover.OnTick();
         Eraser.OnTick();
         _logEraser.OnTick();
+        FailedUndos.OnTick();
     }
 
     private void MaintainFiles()

@@ -34,8 +34,12 @@ internal sealed record WriteFileJob(int FileNumber, HistoryFileContent Content) 
         }
     }
 
-    private static IEnumerable<string> FilterKeysOf(RowDetails row) =>
-        row.Errors.Count > 0 ? (row.Facts?.Labels ?? []).Append(LabelFilter.HasErrors) : row.Facts?.Labels ?? [];
+    private static IEnumerable<string> FilterKeysOf(RowDetails row)
+    {
+        IEnumerable<string> keys = row.Facts?.Labels ?? [];
+        if (row.Errors.Count > 0) keys = keys.Append(LabelFilter.HasErrors);
+        return row.Facts?.Rollback?.Failed > 0 ? keys.Append(LabelFilter.HasFailedUndos) : keys;
+    }
 
     // Appends a section's blocks: the list of kinds (distinct combinations of namespace, name and state), the label filter, and the rows.
     // An empty section has no blocks, and expiry times that never come.

@@ -58,6 +58,10 @@ internal sealed class Cell
     /// <summary>True if the cell is older than its writer ID, which is so if <c>CellReissuer</c> has given it a new dot.</summary>
     internal bool IsReissued => WriterId.WasTakenAfter(Dot.Writer, Timestamp);
 
+    /// <summary>Returns true if the cells differ at most in their dots.</summary>
+    internal bool HasSameContent(Cell other) =>
+        Key == other.Key && Timestamp == other.Timestamp && Node == other.Node && Payload.Span.SequenceEqual(other.Payload.Span);
+
     /// <summary>The dot by which other cells refer to a result. It is the dot of the result's first write.</summary>
     internal Dot ResultTag => new(Key.Subkey.B, Key.Subkey.C);
 

@@ -386,13 +386,16 @@ internal sealed partial class WorkflowCells
         Version = version;
         if (cell.Key.Kind == CellKind.OutputTail) (_extras ??= new()).OutputTailBytes += GrowthBy(position, cell);
         if (cell.Key.Kind == CellKind.LogPage) LogBytes += GrowthBy(position, cell);
+
+        // A reissued cell changes only the dot, so nothing that is derived from it may be applied a second time.
+        var isCopy = position.IsFound && cell.IsReissued && _cells.At(position)!.HasSameContent(cell);
         PreserveOriginal(cell);
         UpdateExtras(cell, isNew: !position.IsFound);
         if (HasReusableKey && OwningBucket is { } bucket) (bucket.ReusableKeys ??= new()).Add(KeyPlace, Id);
         if (_extras is { ContinuationKey: not 0 and var keyPlace } && OwningBucket is { } owner)
             (owner.ContinuationKeys ??= new()).Add(keyPlace, Id);
         PutWithTemplate(position, cell);
-        Observer?.OnCellChanged(cell.Key);
+        if (!isCopy) Observer?.OnCellChanged(cell.Key);
         if (cell.Key.Kind == CellKind.Definition) _submission = null;
         TrackLastWrite(cell);
     }
@@ -473,6 +476,9 @@ internal sealed partial class WorkflowCells
         {
             if (existing.Writer != cell.Dot.Writer) continue;
             existing = existing with { FirstSeq = Math.Min(existing.FirstSeq, seq), Seq = Math.Max(existing.Seq, seq), Version = Version };
+
+            // A reissued cell names the node that first wrote it, and that node may not have this writer's new cells.
+            if (existing.Node != cell.Node && !cell.IsReissued) existing = existing with { Node = cell.Node };
             return;
         }
 

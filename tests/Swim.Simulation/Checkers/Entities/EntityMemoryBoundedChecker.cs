@@ -50,15 +50,16 @@ internal sealed class EntityMemoryBoundedChecker(IReadOnlyList<Entity> entities)
         var bytes = unsealed.Sum(static run => run.MemoryBytes);
         if (bytes <= fileBytes) return null;
         var stuckBytes = unsealed.Where(run => IsBeyondLostWrites(cluster, run, bucket)).Sum(static run => run.MemoryBytes);
-        if (bytes - stuckBytes <= fileBytes && cluster.Excuses.Use(Excuse.DiskDamaged, entity.Key)) return null;
+        if (bytes - stuckBytes <= fileBytes && cluster.Excuses.Use(Excuse.GapNeverCloses, entity.Key)) return null;
         return $"keeps {unsealed.Count} finished runs with {bytes} bytes in memory";
     }
 
-    // A damaged history file clears the bucket's context, which leaves a permanent gap if no other owner had the node's writes. Cells
-    // beyond a gap aren't archived. The node must then take a new writer ID, so that its later runs are archived again.
+    // Cells beyond a gap aren't archived. The gap is permanent if no node has the missing write, because its disk was damaged, wiped or
+    // removed. No node may then use that writer ID anymore, so that later runs are archived again.
     private static bool IsBeyondLostWrites(Simulator cluster, WorkflowCells run, Bucket bucket) => run.All.Any(cell =>
-        cell.Dot.Seq > bucket.Context.SeenUpTo(cell.Dot.Writer)
-        && cluster.UpNodes.Any(node => node.Id == cell.Node && node.DamagedHistory.Count > 0 && node.Replica!.Writer != cell.Dot.Writer));
+        new Dot(cell.Dot.Writer, bucket.Context.SeenUpTo(cell.Dot.Writer) + 1) is var missing && cell.Dot.Seq > missing.Seq
+        && cluster.UpNodes.All(node =>
+            node.Replica!.Writer != missing.Writer && node.Replica.FindInMemory(bucket.Number)?.Context.Contains(missing) != true));
 
     private string? FindOnNodes(Simulator cluster, Func<Entity, Bucket, string?> check) => (
         from node in cluster.UpNodes

@@ -22,7 +22,7 @@ namespace Swim.Core.State;
 /// </param>
 /// <param name="RetentionMs">
 /// The workflow's own retention period, or <see cref="NoRetention"/> if the node's setting applies. A workflow with a <c>Kept</c> cell has
-/// <see cref="KeptByDefault"/> or <see cref="Forever"/>.
+/// <see cref="KeptByDefault"/> or <see cref="Forever"/>. One with a failed compensation has <see cref="Forever"/> too.
 /// </param>
 /// <param name="Details">The serialized <see cref="RowDetails"/>. The value is empty for a tombstone.</param>
 internal readonly record struct HistoryRow(
@@ -52,8 +52,7 @@ internal readonly record struct HistoryRow(
         var failure = RunMasks.Hide(cells, run.Failure);
         var details = new RowDetails(summary.Tasks, summary.Ended, summary.Failed, summary.HasUndos, summary.Facts, failure)
         {
-            Errors = summary.Outcome != WorkflowState.Succeeded ? [.. WorkflowLister.ErrorsOf(cells).Distinct()]
-                : summary.HasUnknownEffects ? [(RollbackView.StrayCode, "")] : [],
+            Errors = summary is { Outcome: WorkflowState.Succeeded, Facts.Rollback: null } ? [] : [.. ErrorsOf(cells, summary).Distinct()],
             Merges = run.Merges?.Cut(MergeReport.ListedMax),
             Brief = brief,
             AddedTaskCount = summary.Added.Tasks,
@@ -84,8 +83,19 @@ internal readonly record struct HistoryRow(
         return RowDetails.Read(ref reader);
     }
 
+    private static IEnumerable<(string Code, string Message)> ErrorsOf(WorkflowCells cells, RunSummary run)
+    {
+        var errors = run.Outcome == WorkflowState.Succeeded ? [] : WorkflowLister.ErrorsOf(cells);
+        if (run.HasStrayEffects || run.HasUnknownEffects) errors = errors.Append((RollbackView.StrayCode, ""));
+        if (run.Facts?.Rollback is not { Failed: > 0 }) return errors;
+        var effects = cells.Run!.Effects!;
+        var undos = effects.Failed.Select(id => effects.Find(id)!.Failure!).Select(static undo => (undo.Code, undo.Message));
+        return errors.Append((RollbackView.FailedCode, "")).Concat(RunMasks.Hide(cells, undos));
+    }
+
     private static long RetentionOf(WorkflowCells cells) => cells.HasKeptMark switch
     {
+        _ when DerivedRun.Of(cells).Summary is { Facts.Rollback.Failed: > 0 } => Forever,
         true when KeptFailures.IsAlwaysKept(cells) => Forever,
         true when KeptFailures.IsKeptByDefault(cells) => KeptByDefault,
         _ => (long?)cells.Definition!.Retention?.TotalMilliseconds ?? NoRetention,
@@ -126,7 +136,7 @@ internal sealed record RowDetails(int Tasks, int FinishedTasks, int FailedTasks,
             static (ref from, row) => row with { MarksFingerprint = from.ReadUInt64() });
 
     /// <summary>
-    /// The distinct errors of the workflow's tasks and their children. A successful workflow has only one, and only for an unknown effect.
+    /// The distinct errors of the workflow's tasks, children and effects. A successful workflow has only those of its effects.
     /// </summary>
     public IReadOnlyList<(string Code, string Message)> Errors { get; init; } = [];
 

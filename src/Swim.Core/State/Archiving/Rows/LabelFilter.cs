@@ -11,6 +11,9 @@ internal static class LabelFilter
     /// <summary>Is in the filter of a section in which a row has errors. No label has this name.</summary>
     public const string HasErrors = " errors";
 
+    /// <summary>Is in the filter of a section in which a row has a failed compensation. No label has this name.</summary>
+    public const string HasFailedUndos = " failed undos";
+
     private const int BytesPerKey = 2;
     private const int Probes = 4;
 

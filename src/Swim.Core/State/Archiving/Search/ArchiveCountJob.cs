@@ -61,7 +61,8 @@ internal sealed record ArchiveCountJob(
             var details = isFailureSection ? row.ReadDetails() : null;
             if (details?.Failure is { } failure && Tally.WouldShow(failure, row.FinishedMs))
                 details = masker.Hide(reader.File, row, details);
-            Tally.Add(row.ListPosition.Created.PhysicalMs, summary, details?.Failure, ConcernFinder.OfState(row.Kind.State));
+            var concerns = ConcernFinder.OfState(row.Kind.State, details?.Facts);
+            Tally.Add(row.ListPosition.Created.PhysicalMs, summary, details?.Failure, concerns);
         }
 
         return reader.RowsRead;

@@ -39,8 +39,9 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
     {
         var concerns = list.Focus?.Concerns ?? Concerns.None;
 
-        // Only unfinished workflows can be paused, active or due, and failure is the only concern that an archived workflow can have.
-        if (list.Search?.OnlyPaused == true || list.Activities != 0 || list.Due.IsSet || (concerns & ~Concerns.Failed) != 0) return [];
+        // Only unfinished workflows can be paused, active or due, or have a concern other than a failure.
+        if (list.Search?.OnlyPaused == true || list.Activities != 0 || list.Due.IsSet) return [];
+        if ((concerns & ~(Concerns.Failed | Concerns.RollbackFailed)) != 0) return [];
         var needsFailure = concerns != Concerns.None || list.Focus?.Matches(null) == false
             || (list.Search is { Error.Length: > 0 } search && !search.IsForStrayEffects());
         var states = Enum.GetValues<WorkflowState>().Where(state => state.IsTerminal() && list.Matches(state));
@@ -125,7 +126,8 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
     private bool MayMatch(RowReader reader) =>
         reader.Kinds.Any(kind => List.Matches(kind)) && reader.MayHaveLabels(List.Search?.Labels ?? [])
         && (reader.Kinds[0].State != WorkflowState.Succeeded || List.Search?.Error is null or ""
-            || reader.MayHaveLabels([LabelFilter.HasErrors]));
+            || reader.MayHaveLabels([LabelFilter.HasErrors]))
+        && (List.Focus?.Concerns.HasFlag(Concerns.RollbackFailed) != true || reader.MayHaveLabels([LabelFilter.HasFailedUndos]));
 
     private bool TrySearch(RowReader reader, ArchivedRowMasker masker, SortedList<ListPlace, WorkflowSummary> matches)
     {
@@ -160,7 +162,7 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
         if (!MatchesOutline(row)) return;
         var text = EntryMatches.Contains(row.ListPosition) ? null : Text;
         if (text is not null && !text.IsIn(row.Kind.Name) && !text.MayBeIn(row.Details.Span)) return;
-        var (details, concerns) = (row.ReadDetails(), ConcernFinder.OfState(row.Kind.State));
+        var details = row.ReadDetails();
         if (!MatchesDetails(row, details)) return;
         var (key, labels) = (details.Brief?.Key ?? "", details.Facts?.Labels ?? []);
         if (text?.Matches(row.Kind.Name, key, labels, details.Brief?.Input ?? "", details.Values ?? "") == false) return;
@@ -176,6 +178,7 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
 
         // The workflow has finished, so all of its generated helper tasks have finished too.
         var added = new AddedTaskCount(details.AddedTaskCount, details.AddedTaskCount);
+        var concerns = ConcernFinder.OfState(row.Kind.State, details.Facts);
         matches[row.ListPosition] = new WorkflowSummary(
             row.ListPosition, row.Kind.Name, row.Kind.State, details.Tasks, details.FinishedTasks, details.FailedTasks, row.FinishedMs)
         {
@@ -195,7 +198,8 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
         List.MatchesKey(row.ListPosition.Id, details.Brief?.Key ?? "")
         && (List.MergedSinceUnixMs < 0 || details.Merges?.LatestUnixMs >= List.MergedSinceUnixMs)
         && (List.Focus is not { } focus
-            || (focus.Matches(details.Failure) && (ConcernFinder.OfState(row.Kind.State) & focus.Concerns) == focus.Concerns))
+            || (focus.Matches(details.Failure)
+                && (ConcernFinder.OfState(row.Kind.State, details.Facts) & focus.Concerns) == focus.Concerns))
         && (List.Search is not { } search || (search.Matches(details.Facts)
             && (search.Error.Length == 0 || details.Errors.Any(error => search.MatchesError(error.Code, error.Message)))));
 }
