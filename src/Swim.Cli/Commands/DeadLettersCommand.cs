@@ -92,7 +92,7 @@ internal sealed class DeadLettersCommand(SwimClient client, string namespaceName
 
     private static bool HasLetters(WorkflowSummary summary) =>
         summary.TasksFailed > 0 || summary.State == WorkflowState.Failed || summary.Rollback is { Failed: > 0 } or { Unknown: > 0 }
-        || summary is { State: WorkflowState.Succeeded, Rollback.Owed: > 0 };
+        || summary is { State: WorkflowState.Succeeded or WorkflowState.Cancelled, Rollback.Owed: > 0 };
 
     // Adds the failures of a workflow and, recursively, of its children. Returns false if the workflow has no failed task.
     private async Task<bool> AddAsync(WorkflowSummary root, string id, string path, CancellationToken cancel)

@@ -18,7 +18,7 @@ internal sealed record RollbackView(int Undone, int Owed, int Failed, int Unknow
 
     // Error: STRAY_EFFECT (workflow logic)
     // Remedy: [Resolve the effect manually](docs/operations/troubleshooting.md#a-run-has-a-stray-effect).
-    /// <summary>A successful workflow has an effect that it may not have used, or has used one that was compensated.</summary>
+    /// <summary>A successful workflow or request has an effect that it may not have used, or has used one that was compensated.</summary>
     internal const string StrayCode = "STRAY_EFFECT";
 
     /// <summary>The maximum number of entries in <see cref="Effects"/>.</summary>

@@ -115,6 +115,65 @@ public sealed class RaceLoserTests
         Assert.Equal(["book a", "book b"], cluster.Effects().Done.Order());
     }
 
+    // There are more losers than trials. A method that checks statuses needs a trial for each loser, so some stay undecided.
+    [Theory, InlineData("await", 1, false), InlineData("collect", 0, false), InlineData("status", 0, true)]
+    public async Task A_loser_among_many_used_ones_is_compensated_or_reported(string use, int undone, bool hasStrays)
+    {
+        await using var cluster = MethodCluster.Start();
+        var run = await cluster.RunAsync(
+            async wf =>
+            {
+                var bookings = Enumerable.Range(0, 14).Select(hotel => BookAsync(wf, $"{hotel}")).ToList();
+                bookings.Remove(await Task.WhenAny(bookings));
+                await wf.DelayAsync(FromMinutes(1));
+                while (use == "collect" && bookings.Count > 0)
+                {
+                    bookings.Remove(await Task.WhenAny(bookings));
+                    await wf.DelayAsync(FromSeconds(1));
+                }
+
+                foreach (var booking in bookings.SkipLast(1).Where((_, at) => use == "await" || at == 0)) await booking;
+                if (use == "status") wf.SetStatus(bookings.SkipLast(1).Count(static booking => booking.IsCompletedSuccessfully));
+            },
+            name: $"many {use}");
+
+        await cluster.AdvanceAsync(FromMinutes(5));
+
+        var status = await run.StatusAsync();
+        Assert.Equal(WorkflowState.Succeeded, status.State);
+        Assert.Equal(undone, cluster.Effects().Done.Count(static done => done.StartsWith('c')));
+        Assert.Equal(hasStrays, status.Rollback?.Owed > 0);
+    }
+
+    [Theory, InlineData(WorkflowState.Failed), InlineData(WorkflowState.Cancelled)]
+    public async Task The_loser_of_a_successful_request_is_reported_if_the_run_does_not_succeed(WorkflowState end)
+    {
+        await using var cluster = MethodCluster.Start();
+        var book = new SwimRequest<string, string>("book");
+        var run = await cluster.RunAsync(
+            async wf =>
+            {
+                wf.On(book, async guest =>
+                {
+                    await Task.WhenAny(BookAsync(wf, "a"), BookAsync(wf, "b"));
+                    return guest;
+                });
+                await wf.WaitUntilAsync(static () => false, FromHours(1));
+                throw new TaskFailedException("CLOSED", "The hotel has closed.");
+            },
+            name: $"request {end}");
+        await run.AskAsync(book, "guest");
+        await cluster.AdvanceAsync(FromMinutes(1));
+
+        if (end == WorkflowState.Cancelled) await run.CancelAsync();
+        await cluster.AdvanceAsync(FromHours(2));
+
+        var status = await run.StatusAsync();
+        Assert.Equal(end, status.State);
+        Assert.Equal(["book a", "book b"], cluster.Effects().Done.Order());
+        Assert.Equal("STRAY_EFFECT", Assert.Single(status.Rollback?.Effects ?? []).Error.Code);
+    }
+
     private static Task BookAsync(WorkflowContext wf, string hotel)
     {
         var (book, cancel) = ($"book {hotel}", $"cancel {hotel}");

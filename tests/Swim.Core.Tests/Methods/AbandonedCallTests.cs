@@ -76,6 +76,27 @@ public sealed class AbandonedCallTests
         Assert.Equal(WorkflowState.Running, run.View.State);
     }
 
+    [Fact]
+    public void A_loser_that_outlasts_its_request_and_its_failed_run_is_reported_until_it_is_waived()
+    {
+        var run = new HandRun(raisesLevel: true) { Isolates = true };
+        run.Decide(Wait(1, "ask"));
+        run.Signal("ask", "1");
+        var reply = new DecisionCommand(CommandKind.Reply, 1) { Json = "null"u8.ToArray() };
+        run.Decide(Call(2, hasUndo: true) with { RequestStep = 1, RollsBackWithRequest = true }, Wait(3, "go"), reply);
+        var loser = run.Take("step");
+        run.Signal("go", "2");
+        run.Decide(new DecisionCommand(CommandKind.Fail) { Code = "CLOSED" });
+
+        run.Succeed(loser, "7");
+
+        Assert.Null(run.TryTake("undo"));
+        Assert.Equal(WorkflowState.Failed, run.View.State);
+        Assert.Equal(RollbackView.StrayCode, Assert.Single(run.View.Facts?.Rollback?.Effects ?? []).Code);
+        Assert.IsType<Operated>(run.Cluster.Ask(1, new WaiveCommand("default", run.Id, "")));
+        Assert.Empty(run.Status.StrayEffects);
+    }
+
     [Theory, InlineData("TIMEOUT", true), InlineData("", true), InlineData("DECLINED", false)]
     public void A_successful_run_is_kept_for_a_step_that_never_answered_until_that_is_waived(string code, bool isUnknown)
     {

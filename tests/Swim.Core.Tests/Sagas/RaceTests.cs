@@ -122,6 +122,44 @@ public sealed class RaceTests
         Assert.Equal("extra", Assert.Single(AssertStraysUntilWaived(cluster, id)).Task);
     }
 
+    // As above, but the minority finishes its branch. If its `pick` pauses, the majority's result is the earlier one.
+    [Theory, InlineData(0), InlineData(15_000)]
+    public void The_effects_of_a_branch_that_the_minority_has_finished_are_reported(int pickMs)
+    {
+        var cluster = StartSplitting(static (node, value) => node != 1 && value == "try 1");
+        var id = SubmitDocument(cluster, """
+            {tasks: [{id: pause, after(2000, 2)},
+              {id: try, depends_on: [pause], echo(`try ${{ $RUN.attempt }}`), retry: {max_attempts: 2, backoff_ms: 5000}},
+              {id: pick, depends_on: [try], tool: `builtin:delay`,
+                arguments: {ms: `${{ $OUTPUT[try] == 'try 1' ? PICK : 0 }}`, value: `$OUTPUT[try]`}},
+              {id: extra, depends_on: [pick], when: `$OUTPUT[pick] == 'try 1'`, echo(1), compensate: {echo([refund, extra])}},
+              {id: more, depends_on: [extra], echo(1), compensate: {echo([refund, more])}},
+              {id: common, depends_on: [more], run_if: none_failed, echo(1), compensate: {echo([refund, common])}}]}
+            """.Replace("PICK", $"{pickMs}", StringComparison.Ordinal));
+
+        SplitAndHeal(cluster);
+
+        Assert.Empty(_undone);
+        Assert.Equal(["extra", "more"], AssertStraysUntilWaived(cluster, id).Select(static stray => stray.Task).Order());
+    }
+
+    [Fact]
+    public void An_element_that_only_the_replaced_side_has_run_is_reported()
+    {
+        var cluster = StartSplitting(static (node, value) => node != 1 && value == "try 1");
+        var id = SubmitDocument(cluster, """
+            {tasks: [{id: pause, after(2000, 2)},
+              {id: pick, depends_on: [pause], echo(`try ${{ $RUN.attempt }}`), retry: {max_attempts: 2, backoff_ms: 5000}},
+              {id: rooms, depends_on: [pick], foreach: `${{ ['both', $OUTPUT[pick] + '!'] }}`, rollback: together,
+                tasks: [{id: hold, echo(1), compensate: {echo([release, $ITEM])}}]}]}
+            """);
+
+        SplitAndHeal(cluster);
+
+        Assert.Empty(_undone);
+        Assert.Single(AssertStraysUntilWaived(cluster, id));
+    }
+
     private static void SplitAndHeal(KernelCluster cluster)
     {
         cluster.RunFor(500);

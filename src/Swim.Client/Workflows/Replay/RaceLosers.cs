@@ -10,11 +10,14 @@ internal sealed record LostBranch(int LastStep, List<int> Calls, bool IsMethod);
 
 /// <summary>
 /// Tracks the branches that have lost a race, and whose calls have had effects. The method may still use such a branch, but awaiting a
-/// finished task leaves no trace. So when the method returns, <c>LoserTrials</c> replays it with the branch's last result withheld.
+/// finished task leaves no trace. So when the method finishes, <c>LoserTrials</c> replays it with the branch's last result withheld.
 /// </summary>
 internal sealed class RaceLosers
 {
-    private readonly List<Step> _withheld = [];
+    private readonly List<(Step Step, V1.DecisionInput Result)> _withheld = [];
+
+    // The successful calls with compensations that belong to a request or signal, and so aren't rolled back with the run.
+    private readonly HashSet<int> _callsOfRequests = [];
 
     // The successful calls with compensations, under each branch that contains them.
     private readonly Dictionary<Task, List<int>> _calls = [];
@@ -32,11 +35,11 @@ internal sealed class RaceLosers
     public int OutputHash { get; private set; }
 
     /// <summary>Records the success of a step. Returns true if its task must stay unfinished.</summary>
-    public bool TryWithhold(Step step)
+    public bool TryWithhold(Step step, V1.DecisionInput result)
     {
         OnEnding(step, isSuccess: true);
         if (OnTrial?.Contains(step.Number) != true) return false;
-        _withheld.Add(step);
+        _withheld.Add((step, result));
         return true;
     }
 
@@ -45,6 +48,7 @@ internal sealed class RaceLosers
     {
         var isEffect = isSuccess && step.HasCompensation;
         if (OnTrial is not null || (_calls.Count == 0 && !isEffect)) return;
+        if (isEffect && step.StartedBy is { HasOwnScope: true }) _callsOfRequests.Add(step.Number);
         var chain = RuntimeInternals.WithAwaiters(step.Completion);
         var branches = chain.FindAll(RuntimeInternals.IsAsyncMethod);
         var hasLost = RuntimeInternals.HasLostRace(chain[^1]);
@@ -58,13 +62,15 @@ internal sealed class RaceLosers
         if (hasLost && branches is [.., var outermost]) _lost[outermost] = isSuccess ? step.Number : 0;
     }
 
-    /// <summary>Notes which withheld steps the method is waiting for, now that its code is idle.</summary>
-    public void OnIdle()
+    /// <summary>Removes and returns the withheld results that the method is waiting for, now that its code is idle.</summary>
+    public IReadOnlyList<(Step Step, V1.DecisionInput Result)> TakeAwaited()
     {
-        foreach (var step in _withheld)
-        {
-            if (!RuntimeInternals.HasLostRace(RuntimeInternals.WithAwaiters(step.Completion)[^1])) Awaited.Add(step.Number);
-        }
+        if (_withheld.Count == 0) return [];
+        var awaited =
+            _withheld.FindAll(static held => !RuntimeInternals.HasLostRace(RuntimeInternals.WithAwaiters(held.Step.Completion)[^1]));
+        Awaited.UnionWith(awaited.Select(static held => held.Step.Number));
+        _withheld.RemoveAll(held => Awaited.Contains(held.Step.Number));
+        return awaited;
     }
 
     public void OnReplayed(DecisionDraft draft)
@@ -75,10 +81,11 @@ internal sealed class RaceLosers
         foreach (var step in draft.Opened) OutputHash = HashCode.Combine(OutputHash, step.InputJson, step.DeadlineMs);
     }
 
-    /// <summary>Returns the lost branches of a method that has returned.</summary>
-    public List<LostBranch> FindBranches() =>
+    /// <summary>Returns the lost branches of a finished method, except for those that its rollback covers.</summary>
+    public List<LostBranch> FindBranches(bool hasReturned) =>
     [
         .. from entry in _calls
+           where hasReturned || entry.Value.Exists(_callsOfRequests.Contains)
            let branch = entry.Key
            where branch.IsCompleted ? _lost.ContainsKey(branch) : RuntimeInternals.HasLostRace(branch)
            select new LostBranch(branch.IsCompletedSuccessfully ? _lost[branch] : 0, entry.Value, RuntimeInternals.IsAsyncMethod(branch)),

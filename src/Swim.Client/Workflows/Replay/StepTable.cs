@@ -208,7 +208,18 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         if (hasTimedOut || input.Kind == InputKind.Failed) Losers.OnEnding(step, isSuccess: false);
         if (input.Kind == InputKind.Failed) step.Fail(input.Code, input.Message);
         else if (hasTimedOut) step.Fail(SwimErrorCodes.Timeout, $"No '{step.Name}' came in time.");
-        else if (!Losers.TryWithhold(step)) Succeed(step, input);
+        else if (!Losers.TryWithhold(step, input)) Succeed(step, input);
+    }
+
+    /// <summary>
+    /// Delivers the results that a trial has withheld and now waits for, so that one trial finds all losers that the method awaits. Returns
+    /// true if the method can continue.
+    /// </summary>
+    public bool TryDeliverAwaited()
+    {
+        if (Losers.TakeAwaited() is not { Count: > 0 } awaited || scheduler.IsHalted) return false;
+        foreach (var (step, result) in awaited) WorkflowScheduler.CompleteStep(() => Succeed(step, result));
+        return true;
     }
 
     /// <summary>

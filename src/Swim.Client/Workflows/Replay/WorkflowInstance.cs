@@ -314,7 +314,7 @@ internal sealed class WorkflowInstance
         {
             wake();
             Scheduler.Drain();
-            Steps.Losers.OnIdle();
+            while (Steps.TryDeliverAwaited()) Scheduler.Drain();
         }
         finally
         {

@@ -4,7 +4,7 @@ using Swim.V1;
 namespace Swim.Client.Workflows.Serving;
 
 /// <summary>
-/// Finds out which losers of races a returning method has used. A trial replays the run while it withholds the results of some losers. If
+/// Finds out which losers of races a finishing method has used. A trial replays the run while it withholds the results of some losers. If
 /// it never waits for them, and produces the same values as a replay with all results, the method hasn't used them.
 /// </summary>
 /// <param name="replayWithout">Replays the whole run without the given results. It returns null if the journal can't be read now.</param>
@@ -33,10 +33,9 @@ internal sealed class LoserTrials(Func<IReadOnlySet<int>, Task<WorkflowInstance?
         ];
     }
 
-    // The difference that an async method makes may be its own doing. A method that awaits some of its losers is usually a loop that
-    // collects all of them, for which the trials don't suffice.
-    private bool IsUsed(LostBranch branch) => branch.LastStep > 0 && !_unused.Contains(branch.LastStep)
-        && (_awaited.Count > 0 || (!branch.IsMethod && _observed.Contains(branch.LastStep)));
+    // The difference that an async method makes may be its own doing.
+    private bool IsUsed(LostBranch branch) =>
+        _awaited.Contains(branch.LastStep) || (!branch.IsMethod && _observed.Contains(branch.LastStep));
 
     private async Task<bool> TryRunAsync(SortedSet<int> steps)
     {

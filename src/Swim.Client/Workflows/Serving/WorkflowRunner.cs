@@ -245,8 +245,8 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
     private async Task<bool> TryAddUnusedAsync(
         WorkflowInstance finished, Assignment task, DecisionAnswer answer, JournalReader journal, CancellationToken stop)
     {
-        if (!task.Decide.MayIsolate || answer.Commands is not [.., { Kind: Kind.Return }]) return true;
-        if (finished.Steps.Losers.FindBranches() is not [_, ..] branches) return true;
+        if (!task.Decide.MayIsolate || answer.Commands is not [.., { Kind: Kind.Return or Kind.Fail or Kind.Cancelled } end]) return true;
+        if (finished.Steps.Losers.FindBranches(hasReturned: end.Kind == Kind.Return) is not [_, ..] branches) return true;
         if (await new LoserTrials(ReplayWithoutAsync).FindUnusedAsync(branches).ConfigureAwait(false) is not { } unused) return false;
         var at = answer.Commands.Count - (answer.Commands is [.., { Kind: Kind.Continue }, _] ? 2 : 1);
         foreach (var command in unused) answer.Commands.Insert(at++, command);

@@ -36,7 +36,10 @@ internal enum CommandKind : byte
     /// <summary>Signals, asks or starts another workflow.</summary>
     Send = 11,
 
-    /// <summary>Has a successful call compensated, because it has lost a race, and the method returns without having used it.</summary>
+    /// <summary>
+    /// Has a successful call compensated, because it has lost a race, and the method finishes without having used it. Unless the method
+    /// returns, the call is only reported.
+    /// </summary>
     Unused = 12,
 }
 

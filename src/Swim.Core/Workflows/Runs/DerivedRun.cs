@@ -125,7 +125,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
     /// wait, a loop or a retry, a failure may still have to be reported, or the record of a renewed key extended.
     /// </summary>
     public bool NeedsReview => !_isReviewed && (cells.EventCount > 0 || cells.HasRetries || cells.HasSagaVerdicts
-        || RaceResolver.HasRaces(cells) || Summary?.HasStrayEffects == true || (Summary?.HasUndos == true && cells.IsStoppedAfterSuccess)
+        || RaceResolver.HasRaces(cells) || Summary?.HasStrayEffects == true || (Summary?.HasUndos == true && SplitBranches.MayBeIn(cells))
         || (cells.HasRenewedKey && !IsOpen)
         || (State is { } run && ((cells.Lineage is not null && (!MergeReports.HasNoConflicts(cells) || Forks.IsUnreported(cells)))
                 || MayHaveLostRound(run)
@@ -229,7 +229,8 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
             Of(parent)._state?.ViewCache?.Invalidate(lineage.Task);
 
         // `BeginsSaga` marks a child that rolls back separately, such as a workflow that a method has called.
-        if (cells.Lineage is { BeginsSaga: true } calledLineage && cells.OwningBucket?.Find(calledLineage.Root) is { } root)
+        if (cells.Lineage is { } inTree && cells.OwningBucket?.Find(inTree.Root) is { } root
+            && (inTree.BeginsSaga || root.MayHave(CellKind.StrayEffect)))
             Of(root).OnCellOfChild();
         if (!MergeReports.StaysEmpty(_merges, cells, key)) _merges = null;
         _table?.MarkDirty(this);
@@ -247,10 +248,10 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
         MemoryAccount.PerRun + ((long)definition.Tasks.Count * MemoryAccount.PerTask);
 
     // A run's summary counts the stray effects of its child methods. Those are steps that succeeded after the method had abandoned them. A
-    // child's journal may be replicated later than the run, so the summary must then be rebuilt.
+    // child's journal or task status may be replicated later than the run, so the summary must then be rebuilt.
     private void OnCellOfChild()
     {
-        if (_summary?.Outcome != WorkflowState.Succeeded) return;
+        if (_summary?.Outcome.IsTerminal() != true) return;
         _summary = null;
         _table?.MarkDirty(this);
     }

@@ -451,7 +451,8 @@ internal sealed class RunState
         && Rules.Evaluate(task) is var ruleResult
         && (ruleResult == FlowOutcome.SkippedByCondition || (ruleResult == FlowOutcome.Succeeded && IsConditionFalse(task)));
 
-    private bool IsConditionFalse(TaskDefinition task) => task.Flow.When is not null
+    /// <summary>Returns true if the task's condition was found to be false for its current inputs.</summary>
+    internal bool IsConditionFalse(TaskDefinition task) => task.Flow.When is not null
         && _cells.OfTask(CellKind.ConditionFalse, task.Index).Any() && _cells.Find(CellKind.ConditionFalse, ConditionKey(task)) is not null;
 
     // Returns true if the task has succeeded but its result is incomplete here. The task is derived again when a missing chunk arrives.

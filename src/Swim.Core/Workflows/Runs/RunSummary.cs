@@ -44,8 +44,10 @@ internal sealed record RunSummary(
     /// <summary>True for a top-level workflow that uses compensations (undos).</summary>
     public bool HasUndos { get; private init; }
 
-    /// <summary>True if the workflow has succeeded, and has an effect that an operator must settle.</summary>
-    public bool HasStrayEffects => Outcome == WorkflowState.Succeeded && Facts?.Rollback?.Owed > 0;
+    /// <summary>True if the workflow has finished, and has an effect that nothing compensates and that an operator must settle.</summary>
+    /// <remarks>In a workflow that didn't succeed, a failed compensation can also hold up others, which aren't stray.</remarks>
+    public bool HasStrayEffects =>
+        Outcome.IsTerminal() && Facts?.Rollback is { Owed: > 0 } rollback && (Outcome == WorkflowState.Succeeded || rollback.Failed == 0);
 
     /// <summary>True if the workflow has succeeded, and has a step that may have taken effect without answering.</summary>
     public bool HasUnknownEffects => Outcome == WorkflowState.Succeeded && Facts?.Rollback?.Unknown > 0;

@@ -137,8 +137,8 @@ internal sealed class ChildSupervisor(
     // A run that was submitted below level 7 keeps the effects of its losers.
     private void RecordWinner(WorkflowCells race)
     {
-        if (race.Root is not { } root || store.System.Level.ActiveSinceMs(ClusterVersion.V7) is not { } sinceMs) return;
-        if (root.Created.PhysicalMs < sinceMs || new ChildEvaluator(race).FindWinners() is not [var winner, ..]) return;
+        if (race.Root is not { } root || !store.System.Level.WasActiveAt(ClusterVersion.V7, root.Created.PhysicalMs)) return;
+        if (new ChildEvaluator(race).FindWinners() is not [var winner, ..]) return;
         var key = RaceResolver.WinnerKeyOf(race, winner);
         if (root.Find(key.Kind, key.Subkey) is null) writes.Write(key, CellPayloads.Empty);
 

@@ -95,8 +95,8 @@ internal sealed class DecisionValidator(
             CommandKind.Call => ValidateCall(command.Document),
             CommandKind.Send => ValidateMessage(command),
             CommandKind.Wait => ValidateWait(command),
-            CommandKind.Unused when !request.MayIsolate || answer.Commands[^1].Kind != CommandKind.Return =>
-                "call can be compensated only as the method returns, in a run that has started with Swim 0.8 or later",
+            CommandKind.Unused when !request.MayIsolate || !answer.Commands[^1].EndsRun =>
+                "call can be compensated only as the method finishes, in a run that has started with Swim 0.8 or later",
             CommandKind.Return when command.Json.IsEmpty => "has no value",
             CommandKind.Reply when command.Json.IsEmpty == (command.Code.Length == 0) => "must have either a value or an error code",
             CommandKind.Reply when !HasEvent(command.Step) => $"names step {command.Step}, which has received no signal",

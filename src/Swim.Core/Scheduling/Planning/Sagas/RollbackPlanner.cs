@@ -140,9 +140,10 @@ internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWrit
     private static void CollectChanges(WorkflowCells root, EffectTracker effects)
     {
         var (changes, whole) = (effects.Changes, (root.Run!.Rules.HasMainEnded, effects.IsWholeDue));
-        if (changes.IncludesAll || changes.LastWholeState != whole) changes.Sagas.UnionWith(effects.Sagas.Select(static saga => saga.Id));
+        var hasMerged = whole.HasMainEnded && changes.LastVersion != root.Version && SplitBranches.MayBeIn(root);
+        if (changes.IncludesAll || changes.LastWholeState != whole || hasMerged)
+            changes.Sagas.UnionWith(effects.Sagas.Select(static saga => saga.Id));
         if (changes.IncludesAll) changes.Effects.UnionWith(effects.Sagas.SelectMany(WithUndos));
-        if (root.IsStoppedAfterSuccess && changes.LastVersion != root.Version) changes.Sagas.Add(Saga.Whole);
         (changes.IncludesAll, changes.LastWholeState, changes.LastVersion) = (false, whole, root.Version);
     }
 

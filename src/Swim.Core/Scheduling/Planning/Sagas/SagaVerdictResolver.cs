@@ -48,6 +48,8 @@ internal sealed class SagaVerdictResolver(TurnContext turn, RunWriter writes, Wo
 
     public RaceResolver Races => field ??= new RaceResolver(root);
 
+    public SplitBranches Branches => field ??= new SplitBranches(root);
+
     /// <summary>Returns the element's current child, or null if only displaced children had effects.</summary>
     public WorkflowCells? DecidingChildOf(Saga saga) => ChildrenOf(saga).FirstOrDefault(static child => child.IsInCurrentTree);
 

@@ -30,6 +30,9 @@ internal sealed class ClusterLevel
     /// <summary>Returns when the cluster began to use a level above the minimum, in Unix milliseconds, or null if it hasn't yet.</summary>
     public long? ActiveSinceMs(int level) => _raises.Where(raise => raise.Level >= level).Min(static raise => (long?)raise.SinceMs);
 
+    /// <summary>Returns true if the cluster used this level, which is above the minimum, at the given time.</summary>
+    public bool WasActiveAt(int level, long unixMs) => ActiveSinceMs(level) <= unixMs;
+
     /// <summary>Rereads the system bucket if it has changed. Returns true if the stored level has increased since the last call.</summary>
     public bool Refresh(CellStore store)
     {

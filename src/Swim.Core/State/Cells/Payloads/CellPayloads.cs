@@ -57,6 +57,9 @@ internal sealed record AttemptEndValue(bool Lost, TaskFailure Failure)
     /// <summary>The code with which a node reports that it has lost an attempt's worker.</summary>
     internal const string WorkerLost = "WORKER_LOST";
 
+    /// <summary>Returns true if this code means that the attempt timed out or was lost, so that its handler never answered.</summary>
+    public static bool IsCutOff(string code) => code is ToolFailureCode.Timeout or "LOST" or WorkerLost;
+
     /// <summary>The ID of the worker that was lost, or an empty string if none was.</summary>
     public string Worker { get; init; } = "";
 

@@ -255,7 +255,7 @@ internal sealed class Journal
             (step.HasEvent, step.EventIdHash, LastEventStep) = (true, StableHash.Of(input.EventId), step.Number);
         if (step.State != StepState.Open) return;
         if (input.Kind == InputKind.Succeeded) step.Result = (entry, Blob.FingerprintOf(input.Json.Span));
-        step.IsCutOff = input.Code is ToolFailureCode.Timeout or "LOST" or AttemptEndValue.WorkerLost;
+        step.IsCutOff = AttemptEndValue.IsCutOff(input.Code);
         CloseStep(step, input.Kind == InputKind.Failed ? StepState.Failed : StepState.Succeeded);
     }
 
@@ -280,6 +280,10 @@ internal sealed class Journal
 
         if (!command.EndsRun) return;
         FinalCommand = command;
+
+        // A manual retry continues a method that didn't return, and may still use its losers.
+        foreach (var unused in _steps.Where(step => step.IsUnused && command.Kind != CommandKind.Return))
+            (unused.IsUnused, unused.MayBeUnused) = (false, true);
         while (_openSteps.Count > 0) StopStep(_openSteps.Min);
         foreach (var scope in Scopes) DecideScope(scope, SagaVerdict.Due);
         if (Assertions.Enabled)

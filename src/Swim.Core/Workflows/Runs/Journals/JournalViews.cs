@@ -80,7 +80,7 @@ internal static class JournalViews
     }
 
     /// <summary>
-    /// Returns the stray effects of a successful run and its child methods. A stray effect comes from a step with a compensation that
+    /// Returns the stray effects of a finished run and its child methods. A stray effect comes from a step with a compensation that
     /// succeeded after its method had stopped waiting for it, and that <c>LoserCompensator</c> hasn't compensated.
     /// </summary>
     /// <remarks><c>Step</c> belongs to <c>Run</c>. <c>Through</c> is the step of <paramref name="root"/> that led to that run.</remarks>
@@ -92,7 +92,7 @@ internal static class JournalViews
             static effect => effect is { HasSucceeded: true, Status: EffectStanding.Owed });
 
     /// <summary>
-    /// Returns the effects of the steps that never answered, in a successful run and its child methods. Such a step was stopped, has timed
+    /// Returns the effects of the steps that never answered, in a finished run and its child methods. Such a step was stopped, has timed
     /// out or was lost, so its effect may have happened. A run that has started below level 7 reports none.
     /// </summary>
     public static IEnumerable<Effect> UnansweredStepsOf(WorkflowCells root) =>
@@ -105,15 +105,19 @@ internal static class JournalViews
         select found.Effect;
 
     // Searches the run's own saga, and the sagas of requests and child methods that were kept, whose compensations therefore never run.
+    // If the run didn't succeed, its rollback covers everything but the successful requests.
     private static IEnumerable<(WorkflowCells Run, Step Step, Step Through, Effect Effect)> KeptEffectsOf(
         WorkflowCells root, Func<CompensationCounts, bool> mayHave, Func<Step, bool> isStep, Func<Effect, bool> isEffect)
     {
-        if (root is not { Definition.Kind: WorkflowKind.Method, Run.Outcome: WorkflowState.Succeeded, Effects: { } effects }) return [];
+        if (root is not { Definition.Kind: WorkflowKind.Method, Run.Outcome: var outcome, Effects: { } effects }) return [];
+        if (!outcome.IsTerminal()) return [];
         return
             from saga in effects.Sagas
             where mayHave(saga.Counts) && (saga.Id == root.SagaId || (saga.Decision == SagaVerdict.Kept && !effects.IsDue(saga)))
+            where outcome == WorkflowState.Succeeded || saga.Id != root.SagaId
             from run in saga.Id == root.SagaId ? [root] : saga.Children.Select(root.FindRelative).OfType<WorkflowCells>()
-            where run.Method is not null
+            where run.Method?.Journal is { } journal
+                && (outcome == WorkflowState.Succeeded || (journal.CompensatesAbandoned && journal.FindScope(saga.Id) is not null))
             let through = run.SelfAndAncestors().FirstOrDefault(ancestor => ancestor.Parent == root)?.ParentStep
             where run == root || through is not null
             from found in EffectsOfSteps(run, saga, isStep, isEffect)

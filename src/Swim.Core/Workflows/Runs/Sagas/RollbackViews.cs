@@ -38,12 +38,13 @@ internal static class RollbackViews
         var tracker = run.Effects!;
         var strays = JournalViews.StrayEffectsOf(root).Select(OfStray)
             .Concat(StrayMarks.UnresolvedIn(root).Select(stray => OfMarked(root, stray.Effect, stray.Reason)))
-            .Concat(UnknownEffects.Of(root).Select(effect => Of(root, effect)));
+            .Concat(UnknownEffects.Of(root).Select(effect => Of(root, effect, EffectStanding.Unknown)));
         var effects = run.Outcome.IsTerminal()
             // The statuses that need an operator come first. Within a status, the effect that started last comes first.
             ? tracker.DueEffects.OrderBy(static effect => effect.Status).ThenByDescending(static effect => effect.FirstClaim)
             : tracker.Failed.Where(id => tracker.IsDue(tracker.Find(id.Saga)!)).Select(id => tracker.Find(id)!);
-        return counts with { Effects = [.. strays.Concat(effects.Select(effect => Of(root, effect))).Take(RollbackView.EffectsMax)] };
+        var views = strays.Concat(effects.Select(effect => Of(root, effect, effect.Status)));
+        return counts with { Effects = [.. views.Take(RollbackView.EffectsMax)] };
     }
 
     private static EffectView OfStray((WorkflowCells Run, Step Step, Step Through, Effect Effect) stray)
@@ -62,15 +63,16 @@ internal static class RollbackViews
         {
             StrayReason.CompensatedWinner => "It was compensated as the loser of a race, but its result may have been used after all.",
             StrayReason.ReplacedWinner => "It has won a race on one side of a partition, but the merge has chosen another winner.",
-            _ => "It ran on one side of a partition, in a branch without which the workflow has succeeded on the other side.",
+            StrayReason.FailedTask => "It has taken effect, but the workflow has continued without it, because it timed out or failed.",
+            _ => "It ran on one side of a partition, in a branch that the other side didn't take.",
         };
         return new(root.PathOf(effect), effect.Id.Key, EffectStanding.Owed, default, RollbackView.StrayCode, $"{cause} {StrayAdvice}");
     }
 
-    private static EffectView Of(WorkflowCells root, Effect effect)
+    private static EffectView Of(WorkflowCells root, Effect effect, EffectStanding status)
     {
         var source = effect.Source!;
-        var (code, message) = effect.Status switch
+        var (code, message) = status switch
         {
             EffectStanding.Failed => (effect.Failure!.Code, effect.Failure.Message),
             // The task has no successful result, so its effect may or may not have happened. The task's own error is shown.
@@ -79,6 +81,6 @@ internal static class RollbackViews
             _ => ("", ""),
         };
         var undo = root.FindUndo(effect.AllUndos.LastOrDefault())?.Id ?? default;
-        return new EffectView(root.PathOf(effect), effect.Id.Key, effect.Status, undo, code, message);
+        return new EffectView(root.PathOf(effect), effect.Id.Key, status, undo, code, message);
     }
 }

@@ -8,12 +8,12 @@ namespace Swim.Core.Workflows;
 internal static class UnknownEffects
 {
     public static IEnumerable<Effect> Of(WorkflowCells root) =>
-        RaceResolver.HasRaces(root) ? JournalViews.UnansweredStepsOf(root).Union(OfLosers(root)) : JournalViews.UnansweredStepsOf(root);
+        JournalViews.UnansweredStepsOf(root).Union(StrayMarks.UnansweredIn(root)).Union(OfLosers(root));
 
     // Returns the effects of the tasks that were running when another element won their race.
     private static IEnumerable<Effect> OfLosers(WorkflowCells root)
     {
-        if (root.Run is not { Outcome: WorkflowState.Succeeded, Effects: { } effects }) return [];
+        if (!RaceResolver.HasRaces(root) || root.Run is not { Outcome: WorkflowState.Succeeded, Effects: { } effects }) return [];
         return
             from saga in effects.Sagas
             where saga.Counts.Unknown > 0 && !effects.IsDue(saga)
