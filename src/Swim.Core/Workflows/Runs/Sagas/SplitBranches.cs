@@ -19,11 +19,12 @@ internal sealed class SplitBranches(WorkflowCells root)
     /// <summary>Returns true if the attempt's task, or a task that contains it, is in such a branch.</summary>
     public bool Contains(AttemptFact attempt)
     {
-        var (cells, task) = (root.FindRelative(attempt.Workflow), attempt.Task);
-        for (; cells is not null; (cells, task) = (cells.Parent, cells.Lineage?.Task ?? 0))
+        var task = attempt.Task;
+        for (var cells = root.FindRelative(attempt.Workflow); cells is not null; cells = cells.Parent)
         {
             if (!_tasksByWorkflow.TryGetValue(cells.Id, out var tasks)) _tasksByWorkflow[cells.Id] = tasks = TasksIn(cells);
             if (tasks.Contains(task)) return true;
+            task = cells.Lineage?.Task ?? 0;
         }
 
         return false;
