@@ -75,8 +75,10 @@ internal sealed class SubmissionServer(
         // The check has brought a cancellation that this node had missed. The forwarding node repeats the call, which then renews the key.
         _ when proposal is not { Phase: WorkflowPhase.Active, RivalHolder: null } && Renewer.IsOutdated(wait.Submission.Command) =>
             OwnerRejections.NotYet,
+        _ when (wait is KeyWait.BeforeStoring || proposal.RivalHolder is not null)
+            && Renewer.CheckCanSkip(wait.Submission.Command, wait.Submission.Command) is { } rejection => rejection,
         KeyWait.BeforeStoring => ServeAgain(wait.Submission),
-        KeyWait.BeforeAcknowledging stored => Acknowledge(proposal, stored.Durability),
+        KeyWait.BeforeAcknowledging stored => Acknowledge(wait.Submission.Command, proposal, stored.Durability),
         _ => throw new InvariantException("every wait for a key can be resumed"),
     };
 
@@ -137,7 +139,7 @@ internal sealed class SubmissionServer(
 
         var cells = store.Find(submit.Id)!;
         var wait = waits.CreateWait(caller, cells, submit.Ack) with { Existing = isStored && hasPlainKey };
-        if (!hasPlainKey || Keys.Decide(cells) != KeyProgress.Checking) return Acknowledge(cells, wait);
+        if (!hasPlainKey || Keys.Decide(cells) != KeyProgress.Checking) return Acknowledge(submit, cells, wait);
         KeyWaits.Add(cells.Id, new KeyWait.BeforeAcknowledging(pending, wait));
         return null;
     }
@@ -160,11 +162,15 @@ internal sealed class SubmissionServer(
     }
 
     // The wait doesn't cover the choice of the key, which any owner would repeat for a sole proposal. So both share one round trip.
-    private Reply? Acknowledge(WorkflowCells cells, DurabilityWait wait)
+    private Reply? Acknowledge(SubmitCommand submit, WorkflowCells cells, DurabilityWait wait)
     {
         if (!cells.IsKeyGuarded) return waits.Add(wait);
         if (cells is { HasReusableKey: false, RivalHolder: { } holder }) return Reject(wait.Caller, KeyTaken(holder));
-        return waits.Add(wait with { IsKeyUnconfirmed = cells.IsKeyUnconfirmed });
+        if (cells is not { AwaitsKey: true, HasReusableKey: false, Phase: WorkflowPhase.Active })
+            return waits.Add(wait with { IsKeyUnconfirmed = cells.IsKeyUnconfirmed });
+        if (Renewer.NeedsConfirmedKey(submit)) return MinorityAnswers.ContinuationUnconfirmed;
+        JobKeys.RecordUnconfirmedCall(submit, cells);
+        return waits.Add(wait with { Writes = [.. cells.LastWrites], IsKeyUnconfirmed = true });
     }
 
     // Every majority of up to four owners includes one of any two disks. A choice that another node has made is already on two.

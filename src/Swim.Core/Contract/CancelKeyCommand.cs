@@ -6,21 +6,12 @@ namespace Swim.Core.Contract;
 /// Cancels the workflows with a job key that were submitted before this call, including submissions that arrive later. The reply is
 /// <see cref="Operated"/>, whose task list contains the IDs of the cancelled workflows.
 /// </summary>
-internal sealed record CancelKeyCommand(string Namespace, string Key, CallId Call) : BucketCommand
+internal sealed record CancelKeyCommand(string Namespace, string Key, CallId Call) : KeyCommand(Namespace, Key)
 {
     /// <inheritdoc cref="SubmitCommand.IsNewCall"/>
     public bool IsNewCall { get; init; }
 
-    /// <summary>
-    /// The placement hash of the key. It is the first half of the ID of a workflow that has this key and the default key rule.
-    /// </summary>
-    public ulong Place => WorkflowId.PlaceOf(Namespace, Key);
-
     internal override bool IsRead => false;
-
-    internal override int Bucket => Buckets.BucketOf(Place);
-
-    internal override (string Namespace, WorkflowId Id) Subject => (Namespace, default);
 
     // The encoding with which the command is forwarded to an owner. The number is the count of fields.
     internal static WireForm<CancelKeyCommand> Form => CommandForm.Of<CancelKeyCommand>(

@@ -6,16 +6,9 @@ namespace Swim.Core.Contract;
 /// Asks whether a job key was cancelled after a call. The owner of a continuation sends it from level 7, because the key's records are in
 /// another bucket. The reply is <see cref="Operated"/>, with a count of 1 if the key was cancelled.
 /// </summary>
-internal sealed record CheckKeyCancelledCommand(string Namespace, string Key, CallId Call) : BucketCommand
+internal sealed record CheckKeyCancelledCommand(string Namespace, string Key, CallId Call) : KeyCommand(Namespace, Key)
 {
-    /// <inheritdoc cref="CancelKeyCommand.Place"/>
-    public ulong Place => WorkflowId.PlaceOf(Namespace, Key);
-
     internal override bool IsRead => true;
-
-    internal override int Bucket => Buckets.BucketOf(Place);
-
-    internal override (string Namespace, WorkflowId Id) Subject => (Namespace, default);
 
     internal static WireForm<CheckKeyCancelledCommand> Form => CommandForm.Of<CheckKeyCancelledCommand>(
         2,

@@ -4,16 +4,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Contract;
 
 /// <summary>Looks up the workflow that has an idempotency key. The reply is <see cref="Found"/>.</summary>
-internal sealed record FindCommand(string Namespace, string Key) : BucketCommand
+internal sealed record FindCommand(string Namespace, string Key) : KeyCommand(Namespace, Key)
 {
     internal override bool IsRead => true;
-
-    /// <summary>The placement hash of the key, which selects the bucket that stores the key's workflows.</summary>
-    internal ulong Place => WorkflowId.PlaceOf(Namespace, Key);
-
-    internal override int Bucket => Buckets.BucketOf(Place);
-
-    internal override (string Namespace, WorkflowId Id) Subject => (Namespace, default);
 
     internal static WireForm<FindCommand> Form => CommandForm.Of<FindCommand>(
         1, static (ref to, find) => to.Write(find.Key), static (ref from, ns, _) => new(ns, from.ReadText(1_024)));

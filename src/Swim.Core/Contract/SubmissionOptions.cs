@@ -51,6 +51,7 @@ internal sealed record SubmissionOptions
     private const int FieldsWithVersion = 14;
     private const int FieldsWithFollowing = 15;
     private const int FieldsWithCallBits = 16;
+    private const int FieldsWithDelayStart = 17;
     private const int ToolBytesMax = 1_024;
 
     public KeyPolicy Policy { get; init; }
@@ -66,6 +67,11 @@ internal sealed record SubmissionOptions
     /// the workflow was cancelled, and must not get a second one.
     /// </summary>
     public ulong CallBits { get; init; }
+
+    /// <summary>
+    /// If the workflow is a copy of a proposal, the wall time from which its delay counts, or else 0. Only the planner sets it.
+    /// </summary>
+    public long DelayStartMs { get; init; }
 
     /// <summary>
     /// If this job was enqueued by a job with the same key, the call that started that chain of jobs. It is zero otherwise. Only the
@@ -154,10 +160,11 @@ internal sealed record SubmissionOptions
             MinVersion = fields > FieldsWithGuard ? reader.ReadIndex() : 0,
             IsInFollowedChain = fields > FieldsWithVersion && reader.ReadBoolean(),
             CallBits = fields > FieldsWithFollowing ? reader.ReadUInt64() : 0,
+            DelayStartMs = fields > FieldsWithCallBits ? reader.ReadCount() : 0,
         };
 
         // Skip the fields that newer versions append.
-        for (var extraField = FieldsWithCallBits; extraField < fields; extraField++) Malformed.Skip(ref reader);
+        for (var extraField = FieldsWithDelayStart; extraField < fields; extraField++) Malformed.Skip(ref reader);
         return options;
     }
 
@@ -166,6 +173,7 @@ internal sealed record SubmissionOptions
         // Write only as many fields as the options in use need.
         var fields = options switch
         {
+            { DelayStartMs: > 0 } => FieldsWithDelayStart,
             { CallBits: not 0 } => FieldsWithCallBits,
             { IsInFollowedChain: true } => FieldsWithFollowing,
             { MinVersion: > 0 } => FieldsWithVersion,
@@ -193,6 +201,7 @@ internal sealed record SubmissionOptions
         if (fields >= FieldsWithVersion) writer.Write(options.MinVersion);
         if (fields >= FieldsWithFollowing) writer.Write(options.IsInFollowedChain);
         if (fields >= FieldsWithCallBits) writer.Write(options.CallBits);
+        if (fields >= FieldsWithDelayStart) writer.Write(options.DelayStartMs);
     }
 
     /// <summary>

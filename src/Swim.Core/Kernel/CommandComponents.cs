@@ -51,10 +51,8 @@ internal sealed class CommandComponents
             turn, store, writes, components.Planner.JobKeys, components.PlannerRole, _durabilityWaits, replicator.WriterCap, keyHistory,
             replicator.Readiness.Clock, _continuations);
         KeyRenewer = new KeyRenewer(turn, store, keyHistory, JobKeys, replicator.ArchiveLoader);
-        components.Planner.JobKeys.RetainRenewedKey = KeyRenewer.TryRetain;
-        components.Planner.Keys.TryRenewLostKey =
-            new LostProposalRenewer(turn, store, writes, KeyRenewer, JobKeys, components.Planner.JobKeys, replicator.ArchiveLoader)
-                .TryRenew;
+        UnconfirmedCalls =
+            new UnconfirmedCallResolver(turn, store, writes, KeyRenewer, JobKeys, components.Planner.JobKeys, replicator.ArchiveLoader);
         NamespaceLimiter = new NamespaceLimiter(turn, store);
         Preference = new SubmissionPreference(turn, store);
         System = new SystemHandler(turn, store, writes, replicator.Acks, replicator.RepairedPeers);
@@ -64,9 +62,8 @@ internal sealed class CommandComponents
         var archiveGate = new ArchiveLoadGate(turn, replicator.ArchiveLoader, keyHistory, KeyRenewer);
         KeyWaits = new KeyWaitTable(turn, store, components.Planner.Keys, replicator.InitialSync, OnKeyDecided);
         components.Planner.Holds.OnKeyCheckAdvanced = KeyWaits.MarkDue;
-        components.Planner.Keys.TryResolveHeldCall =
-            new HeldCallResolver(store, writes, components.Planner.JobKeys, keyHistory, replicator.ArchiveLoader, components.Planner.Holds)
-                .TryResolve;
+        HeldCalls =
+            new HeldCallResolver(store, writes, components.Planner.JobKeys, keyHistory, replicator.ArchiveLoader, components.Planner.Holds);
         Submissions = new SubmissionServer(turn, store, writes, Finder, _durabilityWaits, Relay)
         {
             WriterCap = replicator.WriterCap,
@@ -122,6 +119,10 @@ internal sealed class CommandComponents
     public JobKeyServer JobKeys { get; }
 
     public KeyRenewer KeyRenewer { get; }
+
+    public HeldCallResolver HeldCalls { get; }
+
+    public UnconfirmedCallResolver UnconfirmedCalls { get; }
 
     public NamespaceLimiter NamespaceLimiter { get; }
 

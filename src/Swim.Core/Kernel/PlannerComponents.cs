@@ -48,9 +48,10 @@ internal sealed class PlannerComponents : IPlannerState
 
         // Control flow, keys and workflow methods.
         var flow = new ControlFlowPlanner(turn, store, writes, replans, outcomes, Holds);
-        Keys = new KeyArbiter(turn, store, writes, Holds, replicator.RepairedPeers);
+        var keyCalls = new KeyCallRules(components);
+        Keys = new KeyArbiter(turn, store, writes, Holds, replicator.RepairedPeers, keyCalls);
         JobKeys = new JobKeyEnforcer(store, writes, replans);
-        var keyPlanner = new KeyPlanner(turn, store, writes, Keys, replans, advance: cells => _planner!.Advance(cells));
+        var keyPlanner = new KeyPlanner(turn, store, writes, Keys, keyCalls, replans, advance: cells => _planner!.Advance(cells));
         _winnerChanges = new WinnerChangeHandler(turn, store, writes, Claims, Majority);
         _continuations = new ContinuationPlanner(turn, store, writes, replans, loads);
         var handovers = new HandoverCoordinator(store, writes, proposer, replans, loads);

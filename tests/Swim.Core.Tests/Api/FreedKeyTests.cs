@@ -1,6 +1,7 @@
 using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
 using Xunit;
@@ -109,6 +110,154 @@ public sealed class FreedKeyTests
         Assert.Equal(first.Id, Ask<Submitted>(call).Id);
     }
 
+    [Fact]
+    public void A_direct_call_that_is_repeated_after_further_renewals_finds_its_own_job()
+    {
+        RaiseLevel();
+        var jobs = new List<(SubmitCommand Call, WorkflowId Id)>();
+        for (var round = 0; round < 3; round++)
+        {
+            var call = Call(new SubmissionOptions());
+            jobs.Add((call, Ask<Submitted>(call).Id));
+            CancelKey();
+        }
+
+        Assert.Equal(3, jobs.DistinctBy(static job => job.Id).Count());
+        Assert.All(jobs, job => Assert.Equal(job.Id, Ask<Submitted>(job.Call).Id));
+    }
+
+    [Theory]
+    [InlineData(true, true, 1)]
+    [InlineData(true, true, 2)]
+    [InlineData(true, true, 3)]
+    [InlineData(false, true, 1)]
+    [InlineData(true, false, 1)]
+    [InlineData(false, false, 1)]
+    public void A_call_in_a_minority_with_the_arguments_of_a_cancelled_job_runs_if_it_is_later(bool isDirect, bool isLater, int cutRank)
+    {
+        RaiseLevel();
+        var (minority, majority) = (Owners[cutRank - 1], Owners[cutRank % 3]);
+        _cluster.Cut(minority);
+        _cluster.RunFor(30_000);
+        var first = Ask<Submitted>(Call(new SubmissionOptions()), majority).Id;
+        if (isLater) Ask<CancelAccepted>(new CancelCommand("default", first), majority);
+        var call = Call(new SubmissionOptions()) with { IsNewCall = isDirect };
+        Assert.Equal(first, Ask<Submitted>(call, minority).Id);
+        if (!isLater) Ask<CancelAccepted>(new CancelCommand("default", first), majority);
+
+        Heal();
+
+        Assert.Equal(WorkflowState.Cancelled, StateOf(first));
+        Assert.Equal(isLater ? WorkflowState.Running : WorkflowState.Cancelled, StateOf(FindJob()));
+        if (isLater) Assert.Equal(FindJob(), Ask<Submitted>(call).Id);
+    }
+
+    [Fact]
+    public void A_call_that_both_sides_have_received_stays_cancelled()
+    {
+        CutFirstNode();
+        var call = Call(new SubmissionOptions());
+        Ask<CancelAccepted>(new CancelCommand("default", Ask<Submitted>(call, 2).Id), 2);
+        Ask<Submitted>(call);
+
+        Heal();
+
+        Assert.Equal(WorkflowState.Cancelled, StateOf(FindJob()));
+    }
+
+    [Fact]
+    public void A_second_call_in_a_minority_survives_the_cancellation_of_the_first()
+    {
+        CutFirstNode();
+        var first = Submit(new SubmissionOptions()).Id;
+        Ask<Operated>(new CancelKeyCommand("default", Key, NewCall()) { IsNewCall = true }, 2);
+        Assert.Equal("NO_QUORUM", Ask<Refused>(Call(new SubmissionOptions(), delay: "2h")).Code);
+        Assert.Equal(first, Submit(new SubmissionOptions()).Id);
+
+        Heal();
+
+        Assert.Equal((WorkflowState.Cancelled, WorkflowState.Running), (StateOf(first), StateOf(FindJob())));
+    }
+
+    [Fact]
+    public void A_proposal_that_its_caller_has_cancelled_is_not_renewed()
+    {
+        CutFirstNode();
+        Ask<CancelAccepted>(new CancelCommand("default", Ask<Submitted>(Call(new SubmissionOptions()), 2).Id), 2);
+        var held = Ask<Submitted>(Call(new SubmissionOptions(), delay: "2h")).Id;
+        Ask<Refused>(new CancelCommand("default", held));
+
+        Heal();
+
+        Assert.Equal(WorkflowState.Cancelled, StateOf(FindJob()));
+    }
+
+    [Theory, InlineData("1h"), InlineData("2m")]
+    public void The_copy_of_a_proposal_keeps_its_headers_trace_and_delay(string firstDelay)
+    {
+        const string Trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+        var headers = """{"tenant":"b"}"""u8.ToArray();
+        CutFirstNode();
+        Ask<CancelAccepted>(new CancelCommand("default", Ask<Submitted>(Delayed(firstDelay), 2).Id), 2);
+        var call = Delayed("2m");
+        Ask<Submitted>(call with { Trace = Trace, Options = call.Options! with { Headers = headers } });
+        _cluster.RunFor(70_000);
+
+        Heal();
+        var copy = _cluster.Replicas[new NodeId(1)].Find(FindJob())!;
+        Assert.Equal(headers, copy.Headers.ToArray());
+        Assert.StartsWith(Trace, DispatchBuilder.TraceOf(copy), StringComparison.Ordinal);
+        Assert.Equal(WorkflowState.Running, StateOf(copy.Id));
+        _cluster.RunFor(30_000);
+
+        Assert.Equal(WorkflowState.Succeeded, StateOf(copy.Id));
+
+        SubmitCommand Delayed(string delay) => CallWith(
+            "{id: w, wait_for: {delay: " + delay + "}}, {id: a, depends_on: [w], echo(1)}", new SubmissionOptions(), Key);
+    }
+
+    [Fact]
+    public void A_minority_rejects_a_continuation_with_a_key()
+    {
+        RaiseLevel();
+        var after = new SubmissionOptions { After = Submit(new SubmissionOptions(), "parent").Id };
+        _cluster.Cut(1);
+        _cluster.RunFor(30_000);
+
+        Assert.Equal("NO_QUORUM", Ask<Refused>(Call(after)).Code);
+        Heal();
+        Assert.False(Submit(after).Existing);
+    }
+
+    [Fact]
+    public void A_continuation_with_a_key_is_not_acknowledged_while_most_of_its_owners_are_down()
+    {
+        _cluster = new(5);
+        _cluster.CatchUp();
+        RaiseLevel();
+        var after = new SubmissionOptions { After = Submit(new SubmissionOptions()).Id };
+        var owners = Owners;
+        _cluster.Kill(owners[0]);
+        _cluster.Kill(owners[1]);
+        _cluster.RunFor(30_000);
+
+        Assert.Equal("NO_QUORUM", Ask<Refused>(Call(after, "next"), owners[2]).Code);
+    }
+
+    [Fact]
+    public void Only_the_planner_tells_a_proposal_that_an_open_job_has_its_key()
+    {
+        RaiseLevel();
+        var (planner, stale) = (Owners[0], Owners[1]);
+        _cluster.IsLost = (from, to, _) => from != to && (int)to.Value == stale;
+        Ask<Submitted>(Call(new SubmissionOptions()), planner);
+        _cluster.IsLost = static (_, _, _) => false;
+        var rival = Call(new SubmissionOptions(), delay: "2h");
+
+        Assert.Equal(RefusalReason.Unavailable, Assert.IsType<Refused>(_cluster.AskOwner(stale, rival)).Reason);
+        Assert.Equal("KEY_TAKEN", Ask<Refused>(rival, planner).Code);
+    }
+
     [Theory, InlineData(true, true), InlineData(false, true), InlineData(true, false), InlineData(false, false)]
     public void A_call_that_a_minority_has_stored_runs_if_it_follows_an_unknown_cancellation(bool isDirect, bool isLater)
     {
@@ -167,6 +316,21 @@ public sealed class FreedKeyTests
 
     private CallId NewCall() => new(_cluster.NowMs * CallId.UsPerMs, ++_calls);
 
+    private void CutFirstNode()
+    {
+        RaiseLevel();
+        _cluster.Cut(1);
+        _cluster.RunFor(30_000);
+    }
+
+    private void Heal()
+    {
+        _cluster.Heal();
+        _cluster.RunFor(30_000);
+    }
+
+    private WorkflowId FindJob() => Ask<Found>(new FindCommand("default", Key)).Id;
+
     private void RaiseLevel() => Ask<LevelAccepted>(new RaiseLevelCommand(ClusterVersion.V7));
 
     private Operated CancelKey() => Ask<Operated>(new CancelKeyCommand("default", Key, NewCall()) { IsNewCall = true });
@@ -175,17 +339,19 @@ public sealed class FreedKeyTests
 
     private Submitted Submit(SubmissionOptions options, string key = Key) => Ask<Submitted>(Call(options, key));
 
-    private SubmitCommand Call(SubmissionOptions options, string key = Key, string delay = "1h")
+    private SubmitCommand Call(SubmissionOptions options, string key = Key, string delay = "1h") =>
+        CallWith("{id: a, echo(1)}, {id: w, depends_on: [a], wait_for: {delay: " + delay + "}}", options, key);
+
+    private SubmitCommand CallWith(string tasks, SubmissionOptions options, string key)
     {
-        var document = "{name: job, tasks: [{id: a, echo(1)}, {id: w, depends_on: [a], wait_for: {delay: " + delay + "}}]}";
-        var plain = KernelCluster.Submission(Loose.Json(document), key);
+        var plain = KernelCluster.Submission(Loose.Json("{name: job, tasks: [" + tasks + "]}"), key);
         options = options with { Call = NewCall() };
         return plain with { Id = options.AdjustId(plain.Id), Options = options, IsNewCall = true };
     }
 
-    private T Ask<T>(Command command)
+    private T Ask<T>(Command command, int node = 1)
     {
-        var reply = Assert.IsType<T>(_cluster.Ask(1, command));
+        var reply = Assert.IsType<T>(_cluster.Ask(node, command));
         _cluster.RunFor(1_000);
         return reply;
     }

@@ -26,7 +26,8 @@ public sealed class FirstReleaseTests
         nameof(CellKind.Trace), nameof(CellKind.TaskCheckpoint), nameof(CellKind.LogPage), "Stolen",
         "Lineage", "Event", "PhaseEntered", "ConditionFalse", "EventUsed", "Reopened", "Paused", "Intervention", "AttemptPassed",
         "Schedule", "ScheduleProgress", "Backfill", "NamespaceLimits", "RunZone", "TriggeredRun", "LastRun", "Votes", "ClusterPaused",
-        "ClusterOrigin", "ClustersJoined", "SkippedCall", "AwaitedParent", "Released", "FailureReported", "CommitMarker", "Term", "JournalEntry",
+        "ClusterOrigin", "ClustersJoined", "SkippedCall", "AwaitedParent", "Released", "FailureReported", "CommitMarker", "Term",
+        "JournalEntry", "UnconfirmedCall",
         "ForcedCancel", "ChildForked", "PoolPaused", "Successor", "LevelCountdown", "ClaimProposal", "KeyHeld", "SuccessConfirmed",
         "Delivery", "RecentEventIds", "DroppedAttempts", "Kept", "HandlerMarks", "RaceWinner", "SignalReported", "StrayEffect"];
 

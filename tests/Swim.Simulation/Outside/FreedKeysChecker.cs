@@ -56,7 +56,6 @@ internal sealed class FreedKeysChecker(Transcript transcript, FaultEvidence evid
                 : $"was skipped at {booking.AnsweredAt} for {job}, after the key was cancelled";
         }
 
-
         // A proposal that has lost to a cancelled job runs as a copy.
         var copies = JobsOf(booking).Select(static write => $"{write.Workflow}").Append($"{job}").ToList();
         if (booking.IsCancelSent || transcript.Calls.Exists(call => copies.Contains(call.Run))) return null;
@@ -83,8 +82,14 @@ internal sealed class FreedKeysChecker(Transcript transcript, FaultEvidence evid
 
     // An owner skips a call without writing anything, so only the cancellation's write shows that it may have been missed.
     private bool MayHaveMissedCancellation(Booking booking) => HadTwoCoordinators(booking)
-        || (booking.Previous?.Answer is { } previous && evidence.Writes.Of(previous).Any(
-            write => write.Kind == CellKind.Phase && (write.IsLost || evidence.WasDisrupted(write, booking.AnsweredAt))));
+        || CancellationsBefore(booking).Any(write => write.IsLost || evidence.WasDisrupted(write, booking.AnsweredAt));
+
+    // A node that doesn't have the job writes only the key's cancellation record.
+    private IEnumerable<TrackedWrite> CancellationsBefore(Booking booking) => booking.Previous is { Answer: { } job } previous
+        ? evidence.Writes.Of(job).Where(static write => write.Kind == CellKind.Phase).Concat(
+            evidence.Writes.Of(CancellationRecord.IdOf(booking.Submit.KeyPlace)).Where(write => write.At >= previous.AnsweredAt
+                && write.At <= booking.AnsweredAt && write.Missed.Any(missed => missed.Workflow == job)))
+        : [];
 
     private bool HadTwoCoordinators(Booking booking)
     {

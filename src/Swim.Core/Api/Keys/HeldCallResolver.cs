@@ -42,6 +42,7 @@ internal sealed class HeldCallResolver(
             job.Id, submission.Namespace, submission.Key, job.BytesOf(submission.Definition)!.Value, job.Input!.Value, submission.Ack)
         {
             By = job.Submitter,
+            Trace = DispatchBuilder.TraceOf(job),
             Options = submission.Options! with { IsKeyGuarded = false },
         };
     }

@@ -95,6 +95,32 @@ internal sealed class JobKeyServer(
     }
 
     /// <summary>
+    /// Records a call that is acknowledged with a proposal whose key is undecided. Other owners may have cancelled a job with the key, and
+    /// even with the same ID, so <c>UnconfirmedCallResolver</c> may have to run the call as a new job.
+    /// </summary>
+    public void RecordUnconfirmedCall(SubmitCommand submit, WorkflowCells proposal)
+    {
+        var options = submit.Options ?? new SubmissionOptions();
+        var own = options.Call;
+        if (!HasPlainUserKey(submit) || (own == default && !submit.IsNewCall) || !store.System.Level.IsActive(ClusterVersion.V7)) return;
+        var timestamp = writes.NextTimestamp();
+
+        // A new call is happening now. A cancellation in the same millisecond counts as later.
+        if (own == default || !KeepsCallId(submit, own))
+        {
+            var call = new CallId(KeyedJobs.UnixUsOf(timestamp) - 1, own == default ? submit.Id.Content : own.Random);
+            options = options with { Call = call, CallBits = own.Random };
+        }
+
+        // A repetition must not replace the record of a later call.
+        if (proposal.UnconfirmedCall is { } latest && (latest.Call >= options.Call
+            || (options.CallBits is not 0 and var bits && (bits == latest.CallBits || bits == proposal.Submission!.Options?.CallBits))))
+            return;
+        var payload = CellPayloads.Write((ref writer) => SubmissionOptions.Write(ref writer, options));
+        writes.Write(timestamp, new CellKey(proposal.Id, CellKind.UnconfirmedCall, default), payload);
+    }
+
+    /// <summary>
     /// Returns the options to store with a submission, or null if it needs none. With a plain (not reusable) key, the call ID and
     /// <c>IsKeyGuarded</c> are only requests. This method decides about the call ID, and <c>KeyArbiter.MarkProposal</c> about the guard.
     /// </summary>
@@ -116,13 +142,16 @@ internal sealed class JobKeyServer(
         if (submit.Options is not { IsReusable: true } options || store.Find(submit.Id) is not { Definition: { } definition } cells) return;
         if (supersededBy is { } newer) writes.WriteStop(cells, StopCause.Superseded, newer);
         keyRules.OnStored(cells);
+        var retention = definition.Retention ?? TimeSpan.Zero;
         if (options.Policy == KeyPolicy.Renewed)
-            history.Write(KeyRecord.OfRenewal(submit.Namespace, cells.KeyPlace), options.Call, definition.Retention ?? TimeSpan.Zero);
+            history.Write(KeyRecord.OfRenewal(submit.Namespace, cells.KeyPlace), options.Call, retention);
+        if (options is { Policy: KeyPolicy.Renewed, CallBits: not 0 })
+            history.Write(KeyRecord.OfDirectRenewal(submit.Namespace, cells.KeyPlace, options.CallBits), options.Call, retention);
 
         // If a job of a cancelled chain were recorded as the latest replacement, it could outrank a call made after the cancellation.
         var isInCancelledChain = options.ChainStart != default && cells.Cause == StopCause.Cancelled;
         if (options.Policy != KeyPolicy.Replace || isInCancelledChain) return;
-        history.Write(KeyRecord.OfReplacement(submit.Namespace, cells.KeyPlace), options.Call, definition.Retention ?? TimeSpan.Zero);
+        history.Write(KeyRecord.OfReplacement(submit.Namespace, cells.KeyPlace), options.Call, retention);
     }
 
     /// <summary>
@@ -241,7 +270,8 @@ internal sealed class JobKeyServer(
 
         public CallId LatestCall => cells.LatestCall;
 
-        public long LatestUs =>
-            Math.Max(CallId.Max(cells.Call, cells.LatestRequest).UnixUs, KeyedJobs.UnixUsOf(cells.RequestedWithoutCallAt));
+        public long LatestUs => Math.Max(
+            CallId.Max(CallId.Max(cells.Call, cells.LatestRequest), cells.UnconfirmedCall?.Call ?? default).UnixUs,
+            KeyedJobs.UnixUsOf(cells.RequestedWithoutCallAt));
     }
 }

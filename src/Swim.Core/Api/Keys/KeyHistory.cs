@@ -102,6 +102,8 @@ internal sealed class KeyHistory(TurnContext turn, CellStore store, RunWriter wr
         if (submit.EnqueuedBy is { } enqueuer && Buckets.BucketOf(enqueuer.Place) == submit.Bucket) yield return enqueuer.Place;
         if (submit.Options!.Policy == KeyPolicy.Replace) yield return KeyRecord.OfReplacement(submit.Namespace, submit.KeyPlace).Place;
         if (submit.Options.Policy == KeyPolicy.Renewed) yield return KeyRecord.OfRenewal(submit.Namespace, submit.KeyPlace).Place;
+        if (submit.Options is { Policy: KeyPolicy.Renewed, CallBits: not 0 and var bits })
+            yield return KeyRecord.OfDirectRenewal(submit.Namespace, submit.KeyPlace, bits).Place;
         if (PlaceOfNewerJob(submit) is { } place) yield return place;
     }
 

@@ -39,23 +39,32 @@ internal sealed class KeyRenewer(TurnContext turn, CellStore store, KeyHistory h
     public Reply? Serve(CommandOrigin caller, SubmitCommand submit, SubmissionServer submissions)
     {
         if (!JobKeyServer.HasPlainUserKey(submit)) return submissions.Serve(caller, submit);
+        if (turn.IsInMinorityOrDemoted && NeedsConfirmedKey(submit)) return MinorityAnswers.ContinuationUnconfirmed;
         if (Resolve(submit) is not { } resolved) return UsedTooOften;
-        return (IsSkippedForOpenJob(submit, resolved) ? keys.CheckCanSkip(submit.Bucket) : null) ?? submissions.Serve(caller, resolved);
+        return CheckCanSkip(submit, resolved) ?? submissions.Serve(caller, resolved);
     }
+
+    /// <summary>
+    /// Returns true for a continuation with a user's key. It is acknowledged only once that key is decided, because it is then on enough
+    /// owners for a cancellation by key to find it.
+    /// </summary>
+    public bool NeedsConfirmedKey(SubmitCommand submit) =>
+        submit.Options?.After is not null && JobKeyServer.HasPlainUserKey(submit) && store.System.Level.IsActive(ClusterVersion.V7);
+
+    /// <summary>Returns a rejection if the call would be skipped for a job whose cancellation this node may have missed.</summary>
+    public Refused? CheckCanSkip(SubmitCommand submit, SubmitCommand resolved) =>
+        JobKeyServer.HasPlainUserKey(submit) && IsSkippedForOpenJob(submit, resolved) ? keys.CheckCanSkip(submit.Bucket) : null;
 
     /// <summary>Returns true if a cancellation or a renewal that affects the submission has arrived since it was served.</summary>
     public bool IsOutdated(SubmitCommand served) => JobKeyServer.HasPlainUserKey(served) && !ReferenceEquals(Resolve(served), served);
 
     /// <summary>Returns the submission with which a call renews its key, or null if it doesn't, or has already done so.</summary>
-    public SubmitCommand? FindRenewal(SubmitCommand submit)
-    {
-        if (!JobKeyServer.HasPlainUserKey(submit)) return null;
-        var current = RenewedKeys.FindJob(store.Find(submit.Bucket)!, submit.Namespace, submit.Key);
-        if (current?.Call.Random == submit.Options!.Call.Random) return null;
-        return ResolveJob(submit) is { Options.Policy: KeyPolicy.Renewed } renewal && HolderAt(submit, renewal.Id.Place) is null
-            ? renewal
-            : null;
-    }
+    public SubmitCommand? FindRenewal(SubmitCommand submit) =>
+        ResolveJob(submit) is { Options.Policy: KeyPolicy.Renewed } renewal && HolderAt(submit, renewal.Id.Place) is null ? renewal : null;
+
+    /// <summary>Returns true if the job was cancelled before this call was made.</summary>
+    public bool Renews(SubmitCommand submit, WorkflowId job) => CancellationOf(submit, job) is { } cancellation
+        && MayBeLaterCall(submit, job) && (submit.IsNewCall || submit.Options!.Call > cancellation);
 
     /// <summary>
     /// Makes the record of a renewal outlive the job that has just finished, however long that was open. If the record is archived, this
@@ -90,10 +99,14 @@ internal sealed class KeyRenewer(TurnContext turn, CellStore store, KeyHistory h
         return place == submit.Id.Place ? submit : submit with { Id = submit.Id with { Place = place } };
     }
 
-    // Returns true if the call would store a job, had the key's holder been cancelled without this node's knowledge.
+    // Returns true if the call would store a job, had the key's holder been cancelled without this node's knowledge. A minority
+    // can record the call in a proposal only if that has the same content, and hasn't renewed the key itself.
     private bool IsSkippedForOpenJob(SubmitCommand submit, SubmitCommand resolved) =>
         HolderAt(submit, resolved.Id.Place) is { } holder && MayBeLaterCall(submit, holder)
-        && store.Find(SuccessionOf(holder).Last()) is { Submission: not null, Phase: WorkflowPhase.Active, IsOpen: true, AwaitsKey: false };
+        && store.Find(SuccessionOf(holder).Last()) is { Submission: not null, Phase: WorkflowPhase.Active, IsOpen: true } job
+        && (!job.AwaitsKey || (turn.IsInMinorityOrDemoted && (job.HasReusableKey || job.Id != CurrentIdOf(resolved))));
+
+    private WorkflowId CurrentIdOf(SubmitCommand submit) => KeptFailures.WithIdOfCurrentUse(store.Find(submit.Bucket), submit).Id;
 
     private SubmitCommand ResolveJob(SubmitCommand submit)
     {
@@ -102,6 +115,7 @@ internal sealed class KeyRenewer(TurnContext turn, CellStore store, KeyHistory h
         if (RenewedKeys.FindJob(bucket, submit.Namespace, submit.Key) is not var (job, renewal))
             return first is { } holder && Renews(submit, holder) ? Renew(submit, previous: default) : submit;
         if (call == renewal || (submit.IsNewCall && call.Random == renewal.Random)) return AsCall(submit, renewal);
+        if (RecordOfDirectCall(submit) is { } record && history.Read(record) is { } earlier) return AsCall(submit, earlier.Call);
         if (first is { } cancelled && call != default && CancellationOf(submit, cancelled) is not null && !Renews(submit, cancelled))
             return submit;
         return Renews(submit, job) ? Renew(submit, renewal) : AsCall(submit, renewal);
@@ -109,9 +123,21 @@ internal sealed class KeyRenewer(TurnContext turn, CellStore store, KeyHistory h
 
     private static SubmitCommand AsCall(SubmitCommand submit, CallId call)
     {
-        var options = (submit.Options ?? new SubmissionOptions()) with { Policy = KeyPolicy.Renewed, Call = call };
+        var options = (submit.Options ?? new SubmissionOptions()) with
+        {
+            Policy = KeyPolicy.Renewed,
+            Call = call,
+            CallBits = CallBitsOf(submit),
+        };
         return submit with { Id = options.AdjustId(submit.Id), Options = options, IsNewCall = false };
     }
+
+    // A direct call counts as later whatever its time is, so only its own record shows that it has renewed the key before.
+    private static KeyRecord? RecordOfDirectCall(SubmitCommand submit) =>
+        CallBitsOf(submit) is not 0 and var bits ? KeyRecord.OfDirectRenewal(submit.Namespace, submit.KeyPlace, bits) : null;
+
+    private static ulong CallBitsOf(SubmitCommand submit) =>
+        (submit.IsNewCall ? submit.Options?.Call.Random : submit.Options?.CallBits) ?? 0;
 
     private static CallId CallAt(HlcTimestamp timestamp) => new(KeyedJobs.UnixUsOf(timestamp), 0);
 
@@ -122,10 +148,6 @@ internal sealed class KeyRenewer(TurnContext turn, CellStore store, KeyHistory h
         if (submit.IsNewCall) call = keys.Reissue(submit, call);
         return AsCall(submit, call with { UnixUs = Math.Max(call.UnixUs, previous.UnixUs + 1) });
     }
-
-    // Returns true if the job was cancelled before this call was made.
-    private bool Renews(SubmitCommand submit, WorkflowId job) => CancellationOf(submit, job) is { } cancellation
-        && MayBeLaterCall(submit, job) && (submit.IsNewCall || submit.Options!.Call > cancellation);
 
     // Returns false for the call that stored the job. A call that is neither new nor has an ID may be a repetition of it.
     private bool MayBeLaterCall(SubmitCommand submit, WorkflowId job)
@@ -218,6 +240,7 @@ internal sealed class KeyRenewer(TurnContext turn, CellStore store, KeyHistory h
         if (store.Find(submit.Bucket) is not { } bucket) yield break;
         WorkflowId?[] holders =
             [bucket.HolderOf(submit.KeyPlace, submit.Namespace, submit.Key), RenewedKeys.FindJob(bucket, submit.Namespace, submit.Key)?.Id];
+        if (holders[^1] is not null && RecordOfDirectCall(submit) is { } record) yield return record.Place;
         foreach (var holder in holders.OfType<WorkflowId>())
         {
             foreach (var id in SuccessionOf(holder)) yield return id.Place;

@@ -30,6 +30,12 @@ internal static class MinorityAnswers
             + "Repeat the call on another node, or later.",
     };
 
+    /// <summary>The reply to a continuation whose key can't be confirmed. A cancellation by key would not find it here.</summary>
+    public static readonly Refused ContinuationUnconfirmed = SkipUnconfirmed with
+    {
+        Message = "This node reaches too few members to confirm the key of a continuation. Repeat the call on another node, or later.",
+    };
+
     extension(TurnContext turn)
     {
         /// <summary>

@@ -118,7 +118,7 @@ internal sealed class Planner(
 
         // A later scan must find the workflow again if this node stops planning before the report's check passes, or can't read the key's
         // record now.
-        var isKeyPending = run.Outcome.IsTerminal() && !jobKeys.TryRetainKey(cells);
+        var isKeyPending = run.Outcome.IsTerminal() && !keys.TryConclude(cells);
         if (isKeyPending || FailureReports.IsPending(cells, run)) DerivedRun.Of(cells).RequestReview();
         if (parent is not null) Advance(parent);
     }

@@ -189,6 +189,12 @@ internal enum CellKind : byte
     /// <summary>A register in the system bucket that says that a node has started without data. The subkey is its language level.</summary>
     NewCluster = 0x2A,
 
+    /// <summary>
+    /// A register with the options of the latest call that was acknowledged while the workflow's plain key was undecided. With the subkey
+    /// (1, both parts of the call ID), it is empty, and records that a planner has settled that call after a cancellation.
+    /// </summary>
+    UnconfirmedCall = 0x2F,
+
     /// <summary>The status of a task, which merges in the order of <see cref="TaskStatus"/>. The subkey is the task.</summary>
     Status = 0x41,
 

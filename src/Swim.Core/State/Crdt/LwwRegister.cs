@@ -64,6 +64,7 @@ internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subke
     private static CallId CallIdOf(Cell cell) => cell.Key.Kind switch
     {
         CellKind.SkippedCall => CellPayloads.Read(cell, CallId.Read),
+        CellKind.UnconfirmedCall when cell.Key.Subkey == default => CellPayloads.Read(cell, SubmissionOptions.Read).Call,
         CellKind.Tombstone when CancellationRecord.IsStoredIn(cell) => CellPayloads.Tombstone(cell).Cancellation?.Call ?? default,
         _ => default,
     };

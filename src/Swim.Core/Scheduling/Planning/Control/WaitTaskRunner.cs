@@ -64,9 +64,9 @@ internal sealed class WaitTaskRunner(
 
     // The time for which a job has waited for its key counts toward its delay. A continuation's delay begins when its parent finishes.
     private long StartMsOf(ValueScope scope) =>
-        scope.Cells is { IsKeyGuarded: true, Generation: 0, Submission.Options.After: null } cells
-            && cells.Definition!.Tasks[scope.Task!.Value].IsInitialDelay
-            ? Math.Min(cells.Created.PhysicalMs, turn.Now.WallMs)
+        scope.Cells is { Generation: 0, Submission.Options: { After: null } options } cells
+            && (cells.IsKeyGuarded || options.DelayStartMs > 0) && cells.Definition!.Tasks[scope.Task!.Value].IsInitialDelay
+            ? Math.Min(options.DelayStartMs > 0 ? options.DelayStartMs : cells.Created.PhysicalMs, turn.Now.WallMs)
             : turn.Now.WallMs;
 
     // A debounced job with a maximum delay has a deadline that also ends its initial delay.

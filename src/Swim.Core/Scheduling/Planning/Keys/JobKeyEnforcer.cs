@@ -13,12 +13,6 @@ namespace Swim.Core.Scheduling;
 internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQueue replans)
 {
     /// <summary>
-    /// Keeps a renewed key taken after its job has finished. If that needs a read from the archive, it returns false, and calls the second
-    /// argument after the read.
-    /// </summary>
-    public Func<WorkflowCells, Action, bool>? RetainRenewedKey { get; set; }
-
-    /// <summary>
     /// Applies the key rules after a cell with this ID has changed. The ID can belong to a workflow or to a key's cancellation record
     /// (<c>CancellationRecord</c>).
     /// </summary>
@@ -54,9 +48,6 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
             replans.AddNow(other.Id);
         }
     }
-
-    /// <summary>Keeps the key of a finished workflow taken while the workflow is retained. Returns false if it can't yet.</summary>
-    public bool TryRetainKey(WorkflowCells cells) => !cells.HasRenewedKey || TryRetainRenewedKey(cells);
 
     /// <summary>
     /// Records that a call was skipped or superseded in favor of this workflow, so that cancellations older than the call don't affect it.
@@ -121,9 +112,6 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
         // A workflow method with a committed journal entry may have acknowledged signals, so a mere duplicate doesn't replace it.
         return job.HasStarted ? job.AwaitsRetry && replaces : !later.HasStarted && (replaces || !job.HasCommittedEntry);
     }
-
-    // This is a method of its own, so that other jobs don't allocate the closure.
-    private bool TryRetainRenewedKey(WorkflowCells job) => RetainRenewedKey!(job, () => replans.AddNow(job.Id));
 
     private void Enforce(Bucket bucket, string @namespace, ulong keyPlace, WorkflowCells? newcomer)
     {

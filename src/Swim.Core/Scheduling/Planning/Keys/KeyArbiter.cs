@@ -28,7 +28,7 @@ internal enum KeyProgress
 /// made a choice that is unknown here, or after <c>DecideAloneAfter</c>. Its choice is then recorded and reported as unconfirmed.
 /// </remarks>
 internal sealed class KeyArbiter(
-    TurnContext turn, CellStore store, RunWriter writes, HeldDecisions holds, RepairedPeerTracker repairedPeers)
+    TurnContext turn, CellStore store, RunWriter writes, HeldDecisions holds, RepairedPeerTracker repairedPeers, IKeyCallRules calls)
 {
     /// <summary>How often to try again while a decision depends on repairs, on time or on a majority, which wake no workflow.</summary>
     public const long PollMs = 2_000;
@@ -36,15 +36,6 @@ internal sealed class KeyArbiter(
     private long _nextSweepTicks = long.MinValue;
 
     public AbsenceTracker Absences { get; } = new(turn, store);
-
-    /// <summary>Applies the rule of a reusable key to a held job that is about to get that key. Returns false if it can't yet.</summary>
-    public Predicate<WorkflowCells>? TryResolveHeldCall { get; set; }
-
-    /// <summary>
-    /// Supersedes a proposal with a copy if it has lost to a job that was cancelled before its call. Returns false if it can't tell yet,
-    /// and calls the second argument after a read from the archive.
-    /// </summary>
-    public Func<WorkflowCells, Action, bool>? TryRenewLostKey { get; set; }
 
     /// <summary>Returns true if a call with a reusable key is only stored, and its rule is applied when a majority returns.</summary>
     /// <remarks>Below level 7, a planner might let the held job supersede another.</remarks>
@@ -192,7 +183,7 @@ internal sealed class KeyArbiter(
     private KeyProgress Give(WorkflowCells holder, bool isConfirmed)
     {
         if (Assertions.Enabled) Assertions.Check(!turn.IsInMinorityOrDemoted, "a node in a minority decides no key");
-        if (holder.HasReusableKey && !TryResolveHeldCall!(holder)) return KeyProgress.Checking;
+        if (holder.HasReusableKey && !calls.TryResolveHeldCall(holder)) return KeyProgress.Checking;
         holds.Remove(holder.Id, HeldDecisions.WholeWorkflow, DecisionKind.Key);
 
         // The rule has replaced the job with a copy, which is its rival.

@@ -11,7 +11,8 @@ namespace Swim.Core.Scheduling;
 /// and cancels a workflow that has lost that key. <c>advance</c> plans a workflow that has just been cancelled.
 /// </summary>
 internal sealed class KeyPlanner(
-    TurnContext turn, CellStore store, RunWriter writes, KeyArbiter keys, ReplanQueue replans, Action<WorkflowCells> advance)
+    TurnContext turn, CellStore store, RunWriter writes, KeyArbiter keys, IKeyCallRules calls, ReplanQueue replans,
+    Action<WorkflowCells> advance)
 {
     /// <summary>
     /// Cancels a workflow that has lost its key. After a partition, two workflows may have the same idempotency key (<c>Rivals</c>). One
@@ -23,7 +24,7 @@ internal sealed class KeyPlanner(
         // A workflow method may have started on other owners, so it yields only if the conflicting run is known to have started.
         if (run.Method is not null && !cells.AwaitsKey && store.Find(holder)?.HasCommittedEntry != true) return;
         keys.ConfirmLoss(cells, holder);
-        if (!keys.IsLossConfirmed(cells, holder) || !TryRenewKey(cells))
+        if (!keys.IsLossConfirmed(cells, holder) || (cells.AwaitsKey && !TrySettleCall(cells)))
         {
             replans.AddAfter(KeyArbiter.PollMs, cells.Id, HeldDecisions.WholeWorkflow);
             return;
@@ -65,6 +66,24 @@ internal sealed class KeyPlanner(
         return cells.IsKeyUndecided || (cells.AwaitsKey && cells.Phase == WorkflowPhase.Active);
     }
 
-    // This is a method of its own, so that other jobs don't allocate the closure.
-    private bool TryRenewKey(WorkflowCells loser) => keys.TryRenewLostKey!(loser, () => replans.AddNow(loser.Id));
+    /// <summary>Does what remains to be done about the key of a finished workflow. Returns false if it can't yet.</summary>
+    public bool TryConclude(WorkflowCells cells)
+    {
+        if (cells.HasRenewedKey) return TryRetainKey(cells);
+        if (!cells.HasUnsettledCall) return true;
+        if (!TrySettleCall(cells))
+        {
+            replans.AddAfter(KeyArbiter.PollMs, cells.Id, HeldDecisions.WholeWorkflow);
+            return false;
+        }
+
+        // Nothing else would plan the copy that may have been stored.
+        foreach (var other in cells.OthersWithKey()) replans.AddNow(other.Id);
+        return true;
+    }
+
+    // These are methods of their own, so that other jobs don't allocate the closures.
+    private bool TrySettleCall(WorkflowCells job) => calls.TrySettleUnconfirmedCall(job, () => replans.AddNow(job.Id));
+
+    private bool TryRetainKey(WorkflowCells job) => calls.TryRetainRenewedKey(job, () => replans.AddNow(job.Id));
 }

@@ -30,6 +30,10 @@ internal readonly record struct KeyRecord(string Namespace, ulong ShadowPlace)
     /// <summary>Identifies the record of the latest call with the rule <see cref="KeyPolicy.Renewed"/>.</summary>
     public static KeyRecord OfRenewal(string @namespace, ulong keyPlace) => new(@namespace, ShadowOf(keyPlace, 3));
 
+    /// <summary>Identifies the record of the direct call with these random bits, if it has renewed the key.</summary>
+    public static KeyRecord OfDirectRenewal(string @namespace, ulong keyPlace, ulong callBits) =>
+        new(@namespace, ShadowOf(keyPlace, StableHash.Of(callBits, 4UL)));
+
     // The archive index has only the high bits of a placement hash. If the record's hash were close to its key's, every lookup of the key
     // would read the record from disk.
     private static ulong ShadowOf(ulong keyPlace, ulong kind) => Buckets.InSameBucket(keyPlace, StableHash.Of(keyPlace, kind));

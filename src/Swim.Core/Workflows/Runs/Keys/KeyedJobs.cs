@@ -37,6 +37,9 @@ internal static class KeyedJobs
     /// <summary>Returns the time of a timestamp in microseconds, the unit of <see cref="CallId"/>.</summary>
     public static long UnixUsOf(HlcTimestamp timestamp) => timestamp.PhysicalMs * CallId.UsPerMs;
 
+    /// <summary>Returns the subkey of the <see cref="CellKind.UnconfirmedCall"/> cell that marks a call as settled.</summary>
+    public static Subkey SettlementOf(CallId call) => new(1, call.Random, (ulong)call.UnixUs);
+
     private static int Compare(WorkflowCells left, WorkflowCells right) =>
         (left.Call, left.RunNumber, left.Id).CompareTo((right.Call, right.RunNumber, right.Id));
 
@@ -88,6 +91,14 @@ internal static class KeyedJobs
         public bool HasFreedPlainKey =>
             cells is { Phase: not WorkflowPhase.Active, Cause: StopCause.Cancelled or StopCause.KeepEffects, Submission: { } submission }
             && (cells.HasReusableKey ? cells.HasRenewedKey : GeneratedKeyPrefixes.IsUserKey(submission.Key, cells.IsKeyGuarded));
+
+        /// <summary>The options of the latest call that was acknowledged while the workflow's plain key was undecided, or null.</summary>
+        public SubmissionOptions? UnconfirmedCall =>
+            cells.Find(CellKind.UnconfirmedCall, default) is { } cell ? CellPayloads.Read(cell, SubmissionOptions.Read) : null;
+
+        /// <summary>True if the workflow was cancelled, and no planner has checked yet whether that call came later.</summary>
+        public bool HasUnsettledCall => cells.MayHave(CellKind.UnconfirmedCall) && cells.HasFreedPlainKey
+            && cells.UnconfirmedCall is { } options && cells.Find(CellKind.UnconfirmedCall, SettlementOf(options.Call)) is null;
 
         private CallId SkippedCall =>
             cells.Find(CellKind.SkippedCall, default) is { } cell ? CellPayloads.Read(cell, CallId.Read) : default;
