@@ -6,14 +6,11 @@ namespace Swim.Client.Syntax;
 namespace Swim.Core.Workflows;
 #endif
 
-/// <summary>The value of a marked member. If it is truncated, only its start is known.</summary>
-internal readonly record struct SensitiveValue(string Text, bool IsTruncated);
-
 /// <summary>
 /// Masks copies of sensitive values in text. Encoders differ in which characters they escape and how, so the text is decoded instead of the
 /// values being encoded. Instances are immutable. Swim.Client compiles this file too.
 /// </summary>
-internal sealed class SensitiveCopies(SensitiveValue[] values)
+internal sealed class SensitiveCopies(string[] values)
 {
     public const string Placeholder = "***";
 
@@ -24,11 +21,10 @@ internal sealed class SensitiveCopies(SensitiveValue[] values)
     private const int StartLength = 16;
 
     // Some URL encoders keep the escapes that a value already has, so that decoding their output decodes the value too.
-    private readonly SensitiveValue[] _patterns =
+    private readonly string[] _patterns =
     [
-        .. values.Concat(values.Select(static value => value with { Text = new DecodedText(value.Text).DecodeUrl().Text }))
-            .Where(static value => value.Text.Length >= ValueLengthMin)
-            .Select(static value => value with { Text = Fold(value.Text) }).Distinct(),
+        .. values.Concat(values.Select(static value => new DecodedText(value).DecodeUrl().Text))
+            .Where(static value => value.Length >= ValueLengthMin).Select(Fold).Distinct(),
     ];
 
     public string HideIn(string text)
@@ -59,15 +55,12 @@ internal sealed class SensitiveCopies(SensitiveValue[] values)
     private static string Fold(string text) => text.Replace('+', ' ').ToUpperInvariant();
 
     // Marks each copy that begins with the first `length` characters of the pattern, for as long as it matches.
-    private static void Mark(DecodedText source, string text, SensitiveValue pattern, int length, ref bool[]? isHidden)
+    private static void Mark(DecodedText source, string text, string pattern, int length, ref bool[]? isHidden)
     {
-        for (var end = 0; text.AsSpan(end).IndexOf(pattern.Text.AsSpan(0, length)) is >= 0 and var skipped;)
+        for (var end = 0; text.AsSpan(end).IndexOf(pattern.AsSpan(0, length)) is >= 0 and var skipped;)
         {
             var start = end + skipped;
-            end = start + text.AsSpan(start).CommonPrefixLength(pattern.Text);
-
-            // There is no way to tell where a copy of a truncated value ends.
-            if (pattern.IsTruncated && end - start == pattern.Text.Length) end = text.Length;
+            end = start + text.AsSpan(start).CommonPrefixLength(pattern);
 
             // Two characters can differ only in the second half of a surrogate pair, which isn't valid text by itself.
             if (end < text.Length && char.IsLowSurrogate(text[end])) end++;
@@ -81,8 +74,8 @@ internal sealed class SensitiveCopies(SensitiveValue[] values)
         var text = Fold(source.Text);
         foreach (var pattern in _patterns)
         {
-            Mark(source, text, pattern, pattern.Text.Length, ref isHidden);
-            if (pattern.Text.Length > StartLength) Mark(source, text, pattern, StartLength, ref isHidden);
+            Mark(source, text, pattern, pattern.Length, ref isHidden);
+            if (pattern.Length > StartLength) Mark(source, text, pattern, StartLength, ref isHidden);
         }
     }
 }

@@ -16,15 +16,8 @@ namespace Swim.Core.Workflows;
 /// </summary>
 internal sealed class SensitiveMask
 {
-    // How much the methods that read only the start of JSON examine. It is small, because a page calls them for each of its rows.
-    private const int StartBytesMax = 4_096;
-
-    // Skipping a string is fast, so it counts as this many bytes at most. A long string then doesn't hide the members that follow it.
-    private const int SkippedTokenBytes = 16;
-    private const int SkippedBytesMax = 64 << 10;
-
-    // How much of a truncated value is remembered.
-    private const int TruncatedBytesMax = 256;
+    // How much JSON is examined for a summary. It is small, because a page has a summary in each of its rows.
+    private const int SummaryBytesMax = 8 << 10;
 
     // Each value is searched for in each text, so their number must be limited.
     private const int ValuesMax = 256;
@@ -34,15 +27,23 @@ internal sealed class SensitiveMask
     // These members hold copies of values under other names: a workflow method's private state, and the arguments of a compensation.
     private static readonly string[] CopyMembers = ["swim-state", "swim-extra"];
 
+    // The result of an HTTP or shell task has the same data in several forms, so a mark covers the other forms too.
+    private static readonly Dictionary<string, string[]> OtherForms = new(StringComparer.Ordinal)
+    {
+        ["BODY"] = ["BODYBASE64", "BODYTEXT", "JSON"],
+        ["STDOUT"] = ["STDOUTBASE64", "JSON"],
+        ["STDERR"] = ["STDERRBASE64"],
+    };
+
     private readonly string[] _paths;
 
-    // The remembered values, oldest first.
-    private readonly SensitiveValue[] _values;
+    // The remembered values.
+    private readonly string[] _values;
 
     // Unmarked values that may be copies of sensitive ones. They have a limit of their own, so that they never displace marked values.
-    private readonly SensitiveValue[] _possibleCopies;
+    private readonly string[] _possibleCopies;
 
-    private SensitiveMask(string[] paths, SensitiveValue[] values, SensitiveValue[] possibleCopies, bool isIncomplete) =>
+    private SensitiveMask(string[] paths, string[] values, string[] possibleCopies, bool isIncomplete) =>
         (_paths, _values, _possibleCopies, IsIncomplete) = (paths, values, possibleCopies, isIncomplete);
 
     /// <summary>A mask for unknown values, which hides all JSON values and withholds all text.</summary>
@@ -56,36 +57,51 @@ internal sealed class SensitiveMask
 
     private SensitiveCopies Copies => field ??= new([.. _values, .. _possibleCopies]);
 
-    private SensitiveEncodings Encodings => field ??= new(_values.Concat(_possibleCopies).Select(static value => value.Text));
+    private SensitiveEncodings Encodings => field ??= new(_values.Concat(_possibleCopies));
 
-    private string[] ShortValues => field ??=
-        [.. _values.Where(static value => value is { IsTruncated: false, Text.Length: < SensitiveCopies.ValueLengthMin })
-            .Select(static value => value.Text)];
+    private string[] ShortValues => field ??= [.. _values.Where(static value => value.Length < SensitiveCopies.ValueLengthMin)];
 
-    private SensitiveRemnants Remnants => field ??= new(_values.Select(static value => value.Text));
+    private SensitiveRemnants Remnants => field ??= new(_values);
 
-    private bool WithholdsAllText => IsIncomplete || _values.Sum(static value => (long)value.Text.Length) > SensitiveRemnants.LengthMax;
+    private bool WithholdsAllText => IsIncomplete || _values.Sum(static value => (long)value.Length) > SensitiveRemnants.LengthMax;
 
     /// <summary>Returns a mask that knows the sensitive values in <paramref name="json"/>, or null if there are no paths.</summary>
     public static SensitiveMask? Of(string paths, ReadOnlySpan<byte> json) =>
         paths.Length == 0 ? null : new SensitiveMask([], [], [], isIncomplete: false).With(paths, json);
 
-    /// <summary>Like <see cref="Of"/>, but reads only the start of the JSON, so that the cost doesn't grow with its size.</summary>
-    public static SensitiveMask? OfStart(string paths, ReadOnlySpan<byte> json) => Of(paths, [])?.With(StartOf(json), StartBytesMax);
-
     /// <summary>Returns a mask for these paths, which knows this mask's values and those in <paramref name="json"/>.</summary>
-    public SensitiveMask With(string paths, ReadOnlySpan<byte> json) =>
-        WithPaths([.. SensitivePaths.Interpret(paths).Select(SensitivePaths.Fold)]).With(json);
+    public SensitiveMask With(string paths, ReadOnlySpan<byte> json)
+    {
+        var folded = SensitivePaths.Interpret(paths).Select(SensitivePaths.Fold);
+        return WithPaths([.. folded.SelectMany(static path => (OtherForms.GetValueOrDefault(path) ?? []).Append(path))]).WithValuesIn(json);
+    }
 
-    /// <summary>Returns a mask that also knows the sensitive values in <paramref name="json"/>.</summary>
-    public SensitiveMask WithValuesIn(ReadOnlySpan<byte> json) => With(json);
+    /// <summary>
+    /// Returns a mask that also knows the sensitive values in <paramref name="json"/>. It is incomplete if they are too many, or if the
+    /// JSON is truncated or malformed.
+    /// </summary>
+    public SensitiveMask WithValuesIn(ReadOnlySpan<byte> json)
+    {
+        var found = new List<string>();
+        var isWhole = Walk(json, isDocument: false, found, output: null);
+        string[] values = [.. _values.Union(found)];
+        return isWhole && values.Length == _values.Length
+            ? this
+            : new(_paths, [.. values.Take(ValuesMax)], _possibleCopies, IsIncomplete || !isWhole || values.Length > ValuesMax);
+    }
 
     /// <summary>Returns a mask whose <see cref="HideInText"/> also masks the unmarked values in <paramref name="json"/>.</summary>
-    public SensitiveMask WithPossibleCopies(ReadOnlySpan<byte> json) =>
-        new(_paths, _values, Of(SensitivePaths.All, json)!._values, IsIncomplete);
+    public SensitiveMask WithPossibleCopies(ReadOnlySpan<byte> json)
+    {
+        var copies = Of(SensitivePaths.All, json)!;
+        return new(_paths, _values, copies._values, IsIncomplete || copies.IsIncomplete);
+    }
 
     /// <summary>Returns a mask that treats all values in <paramref name="json"/> as marked.</summary>
     public SensitiveMask WithAllValuesIn(ReadOnlySpan<byte> json) => With(SensitivePaths.All, json).WithPaths(_paths);
+
+    /// <summary>Returns true if a top-level member with this name is marked.</summary>
+    public bool Marks(string name) => IsSensitive([name], isDocument: false);
 
     /// <summary>Returns false if JSON has no marked member. That is much faster to find out than its values.</summary>
     public bool MayMatchIn(ReadOnlySpan<byte> json)
@@ -95,12 +111,12 @@ internal sealed class SensitiveMask
             _paths, path => path == SensitivePaths.All || text.AsSpan().IndexOf(path.AsSpan(path.LastIndexOf('.') + 1)) >= 0);
     }
 
-    /// <summary>Masks a JSON value. If the JSON is truncated or malformed, the result ends with its last complete token.</summary>
-    public byte[] HideInJson(ReadOnlySpan<byte> json) => With(json).Rewrite(json, isDocument: false);
+    /// <summary>Masks a JSON value. If it is truncated or malformed, all values are masked, and the result is truncated too.</summary>
+    public byte[] HideInJson(ReadOnlySpan<byte> json) => WithValuesIn(json).Rewrite(json, isDocument: false);
 
-    /// <summary>Returns the masked start of a JSON value, which is enough for a summary.</summary>
+    /// <summary>Masks enough of a JSON value for a summary. If the JSON is too large to examine, all values are masked.</summary>
     public byte[] HideInStart(ReadOnlySpan<byte> json) =>
-        With(StartOf(json), StartBytesMax).Rewrite(StartOf(json), isDocument: false, StartBytesMax);
+        json.Length <= SummaryBytesMax ? HideInJson(json) : Everything.Rewrite(json[..SummaryBytesMax], isDocument: false);
 
     /// <summary>Masks a workflow document. Paths match only within the arguments and inputs of its tasks.</summary>
     public byte[] HideInDocument(ReadOnlySpan<byte> json) => Rewrite(json, isDocument: true);
@@ -117,26 +133,12 @@ internal sealed class SensitiveMask
     /// <summary>Masks only the copies that can be recognized. Use it for data, and for descriptions that quote masked text.</summary>
     public string HideCopies(string text) => Copies.HideIn(text);
 
-    private static ReadOnlySpan<byte> StartOf(ReadOnlySpan<byte> json) => json[..Math.Min(json.Length, SkippedBytesMax)];
-
     private static byte[] Quote(string text) => [(byte)'"', .. Escape(text).EncodedUtf8Bytes, (byte)'"'];
 
     private static JsonEncodedText Escape(string text) => JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping);
 
     private static string TextOf(ref Utf8JsonReader reader) =>
         reader.ValueIsEscaped ? reader.GetString()! : Encoding.UTF8.GetString(reader.ValueSpan);
-
-    // Takes the start of a JSON string, without its quote. The last characters are dropped, because they may be an incomplete escape.
-    private static SensitiveValue TruncatedValueOf(ReadOnlySpan<byte> start)
-    {
-        var text = new DecodedText(Encoding.UTF8.GetString(start[..Math.Min(start.Length, TruncatedBytesMax)])).DecodeJson().Text;
-        return new(text[..Math.Max(0, text.Length - @"\u000".Length)], IsTruncated: true);
-    }
-
-    private static void Remember(SensitiveValue value, List<string> names, List<SensitiveValue> found)
-    {
-        if (value.Text.Length > 0 && !names.Exists(CopyMembers.Contains)) found.Add(value);
-    }
 
     // Returns the index of the first name that a user chose, or -1 in the parts of a document that define its structure.
     private static int FirstUserNameOf(List<string> names, bool isDocument) =>
@@ -156,26 +158,13 @@ internal sealed class SensitiveMask
 
     private SensitiveMask WithPaths(string[] paths) => new(paths, _values, _possibleCopies, IsIncomplete);
 
-    private SensitiveMask With(ReadOnlySpan<byte> json, int bytesMax = int.MaxValue)
+    private byte[] Rewrite(ReadOnlySpan<byte> json, bool isDocument)
     {
-        var found = new List<SensitiveValue>();
-        Walk(json, isDocument: false, bytesMax, found, output: null);
-
-        // The oldest values are those of the run's input, and the newest are the likeliest to be in use.
-        SensitiveValue[] values = [.. _values.Union(found)];
-        if (values.Length == _values.Length) return this;
-        return values.Length <= ValuesMax
-            ? new(_paths, values, _possibleCopies, IsIncomplete)
-            : new(_paths, [.. values[..(ValuesMax / 2)], .. values[^(ValuesMax / 2)..]], _possibleCopies, isIncomplete: true);
-    }
-
-    private byte[] Rewrite(ReadOnlySpan<byte> json, bool isDocument, int bytesMax = int.MaxValue)
-    {
-        var output = new ArrayBufferWriter<byte>(Math.Min(json.Length, bytesMax) + 1);
+        var output = new ArrayBufferWriter<byte>(json.Length + 1);
 
         // Any member may be a copy of a value that isn't remembered.
         var mask = IsIncomplete ? WithPaths([SensitivePaths.All]) : this;
-        mask.Walk(json, isDocument, bytesMax, found: null, output);
+        mask.Walk(json, isDocument, found: null, output);
         return output.WrittenSpan.ToArray();
     }
 
@@ -188,9 +177,8 @@ internal sealed class SensitiveMask
         return Array.Exists(_paths, marked => SensitivePaths.Matches(path, marked));
     }
 
-    // Adds the sensitive values to `found`, or writes the masked JSON to `output`.
-    private void Walk(
-        ReadOnlySpan<byte> source, bool isDocument, int bytesMax, List<SensitiveValue>? found, ArrayBufferWriter<byte>? output)
+    // Adds the sensitive values to `found`, or writes the masked JSON to `output`. Returns false if the JSON is truncated or malformed.
+    private bool Walk(ReadOnlySpan<byte> source, bool isDocument, List<string>? found, ArrayBufferWriter<byte>? output)
     {
         // The space ends a top-level number, which the reader would otherwise take to be truncated.
         var json = source is [(byte)'{' or (byte)'[' or (byte)'"', ..] ? source : (byte[])[.. source, (byte)' '];
@@ -198,7 +186,7 @@ internal sealed class SensitiveMask
 
         // The name of the current member at each depth, which is empty within an array.
         var names = new List<string>();
-        var (copied, hiddenDepth, examined, hiddenNames, token) = (0, -1, 0, 0, JsonTokenType.None);
+        var (copied, hiddenDepth, hiddenNames, token) = (0, -1, 0, JsonTokenType.None);
         try
         {
             while (reader.Read())
@@ -211,18 +199,15 @@ internal sealed class SensitiveMask
                     (hiddenDepth, replacement) = (depth, Quote(SensitiveCopies.Placeholder));
 
                 var isShown = hiddenDepth < 0 && output is not null;
-                examined += isShown || token != JsonTokenType.String ? end - copied : Math.Min(end - copied, SkippedTokenBytes);
-                if (examined > bytesMax) return;
                 if (isShown && _values.Length > 0)
                 {
                     if (isScalar && TextOf(ref reader) is var text && HideScalar(text, names, isDocument) is var hidden && hidden != text)
                         replacement = Quote(hidden);
                     else if (token == JsonTokenType.PropertyName) replacement = HideName(names, isDocument, ref hiddenNames);
                 }
-                else if (isScalar && hiddenDepth >= 0 && found is not null)
+                else if (isScalar && hiddenDepth >= 0 && found is not null && !names.Exists(CopyMembers.Contains))
                 {
-                    var isLong = reader.ValueSpan.Length > bytesMax;
-                    Remember(isLong ? TruncatedValueOf(reader.ValueSpan) : new(TextOf(ref reader), IsTruncated: false), names, found);
+                    if (TextOf(ref reader) is { Length: > 0 } value) found.Add(value);
                 }
 
                 if (replacement is not null)
@@ -239,16 +224,18 @@ internal sealed class SensitiveMask
                 if (depth == hiddenDepth && token is not (JsonTokenType.StartObject or JsonTokenType.StartArray)) hiddenDepth = -1;
             }
 
-            // The JSON may end within a sensitive string.
-            if (json[copied..].TrimStart(", \t\r\n"u8) is not [(byte)'"', .. var start]) return;
-            if (hiddenDepth < 0 && !(token is JsonTokenType.PropertyName or JsonTokenType.None && IsSensitive(names, isDocument))) return;
-            if (found is not null) Remember(TruncatedValueOf(start), names, found);
-            if (hiddenDepth < 0) output?.Write(Quote(SensitiveCopies.Placeholder));
+            if (names.Count == 0 && json[copied..].TrimStart(" \t\r\n"u8).IsEmpty) return true;
+
+            // The JSON may end within a value.
+            if (hiddenDepth < 0 && token is JsonTokenType.PropertyName or JsonTokenType.None)
+                output?.Write(Quote(SensitiveCopies.Placeholder));
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or ArgumentException)
         {
             // The rest can't be checked, so it is left out.
         }
+
+        return false;
     }
 
     // A short value is recognized only as a whole word. A document's own settings aren't copies.

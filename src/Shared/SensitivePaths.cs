@@ -20,10 +20,7 @@ internal static class SensitivePaths
     /// <summary>The path that matches every value.</summary>
     public const string All = "*";
 
-    /// <summary>An entry of a handler's declaration that names no member, but says that the result has marked members.</summary>
-    public const string MarkedResult = "swim-marked-result";
-
-    /// <summary>The opposite of <see cref="MarkedResult"/>. A worker that doesn't know the type of the result declares neither.</summary>
+    /// <summary>An entry of a handler's declaration that names no member, but says that the result has no marked members.</summary>
     public const string UnmarkedResult = "swim-unmarked-result";
 
     /// <summary>The request header with which the dashboard and the CLI ask a node to mask its response.</summary>

@@ -23,6 +23,9 @@ internal sealed class SensitiveRemnants
 
     private static readonly SearchValues<char> WordCharacters = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789");
 
+    // Where a text was shortened, it can have the start or the end of a value.
+    private static readonly string[] Ellipses = ["...", "…"];
+
     private readonly string[] _values;
     private readonly HashSet<ulong> _parts = [];
 
@@ -35,7 +38,9 @@ internal sealed class SensitiveRemnants
     public bool AreIn(string text)
     {
         var upper = text.ToUpperInvariant();
-        return Array.Exists(_values, value => HasWordsOf(upper, value) || IsCutIn(upper, value)) || _parts.Overlaps(PartsOf(upper));
+        var pieces = upper.Split(Ellipses, StringSplitOptions.RemoveEmptyEntries);
+        return Array.Exists(_values, value => HasWordsOf(upper, value) || Array.Exists(pieces, piece => IsCutIn(piece, value)))
+            || _parts.Overlaps(PartsOf(upper));
     }
 
     // Each character is folded into a byte. A collision only withholds a text unnecessarily.

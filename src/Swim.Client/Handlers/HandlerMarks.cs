@@ -19,12 +19,12 @@ internal sealed class HandlerMarks(HandlerInputs inputs, params MethodInfo[] met
     public string PathsIn(JsonSerializerOptions json) =>
         (_cached is { } cached && cached.Json == json ? cached : _cached = new(json, Find(json))).Paths;
 
-    /// <summary>Returns the list that a worker declares, which also says whether any of the paths concern the result.</summary>
+    /// <summary>Returns the list that a worker declares, which also says if none of the paths concern the result.</summary>
     public string DeclarationIn(JsonSerializerOptions json)
     {
         if (PathsIn(json) is not { Length: > 0 } paths) return "";
         var hasMarkedResult = OutputOf(methods[0].ReturnType) is { } output && SensitiveMembers.In(output, json).Length > 0;
-        return SensitivePaths.Union(paths, hasMarkedResult ? SensitivePaths.MarkedResult : SensitivePaths.UnmarkedResult);
+        return hasMarkedResult ? paths : SensitivePaths.Union(paths, SensitivePaths.UnmarkedResult);
     }
 
     private static IEnumerable<MethodInfo> WithInterfaces(MethodInfo method) => (method.ReflectedType?.GetInterfaces() ?? [])

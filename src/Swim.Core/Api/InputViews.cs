@@ -27,7 +27,7 @@ internal static class InputViews
     {
         var cells = task.Length == 0 ? workflow : new TaskSearch(workflow, task).Match?.Cells ?? workflow;
         var paths = RunMasks.PathsWithDescendants(cells);
-        var values = paths.Length == 0 ? [] : RunMasks.ValuesOf(cells, paths);
+        var values = paths.Length == 0 ? [] : RunMasks.ValuesWithDescendants(cells, paths);
         return new InputShown(values, default, default, 0)
         {
             Headers = StepHeaders.WithSensitive(default, values is null ? SensitivePaths.All : paths),

@@ -31,22 +31,22 @@ internal sealed class DeclaredMarks
 
     public string Of(string tool) => _handlers.GetValueOrDefault(tool)?.Paths ?? "";
 
-    /// <summary>Returns whether a handler's result has marked members, or null if no worker has said so.</summary>
-    public bool? HasMarkedResult(string tool) => _handlers.GetValueOrDefault(tool)?.HasMarkedResult;
+    /// <summary>Returns true if any worker has declared paths for a handler, without saying that its result has none of them.</summary>
+    public bool MayHaveMarkedResult(string tool) => _handlers.GetValueOrDefault(tool)?.MayHaveMarkedResult ?? false;
 
     /// <summary>Returns this instance if the declaration adds nothing.</summary>
     public DeclaredMarks With(MarkDeclaration declaration)
     {
         var (tool, entries) = (declaration.Tool, SensitivePaths.Split(declaration.Paths).ToList());
-        var known = _handlers.GetValueOrDefault(tool) ?? new("", null);
-        var (isMarked, isUnmarked) = (entries.Remove(SensitivePaths.MarkedResult), entries.Remove(SensitivePaths.UnmarkedResult));
+        var known = _handlers.GetValueOrDefault(tool) ?? new("", false);
+        var isUnmarked = entries.RemoveAll(static entry => entry == SensitivePaths.UnmarkedResult) > 0;
         var handler = new Handler(
             known.Paths == SensitivePaths.All ? known.Paths : SensitivePaths.Union(known.Paths, SensitivePaths.Join(entries)),
-            isMarked ? true : isUnmarked ? known.HasMarkedResult ?? false : known.HasMarkedResult);
+            known.MayHaveMarkedResult || !isUnmarked);
         return handler == known ? this : new(_handlers.SetItem(tool, handler), Count + 1, Fingerprint ^ HashOf(known) ^ HashOf(handler));
 
         ulong HashOf(Handler one) => one.Paths.Length == 0 ? 0 : StableHash.Of(one.Paths, StableHash.Of(tool));
     }
 
-    private sealed record Handler(string Paths, bool? HasMarkedResult);
+    private sealed record Handler(string Paths, bool MayHaveMarkedResult);
 }

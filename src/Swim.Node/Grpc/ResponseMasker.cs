@@ -41,7 +41,7 @@ internal sealed class ResponseMasker(IApiNode node, ServerCallContext context)
         {
             switch (field.Accessor.GetValue(message))
             {
-                case string { Length: > 0 } text when Hide(field, text, mask) is var hidden && hidden != text:
+                case string { Length: > 0 } text when Hide(message, field, text, mask) is var hidden && hidden != text:
                     field.Accessor.SetValue(message, hidden);
                     if (IsJson(field)) message.Descriptor.FindFieldByName("masked")?.Accessor.SetValue(message, true);
                     break;
@@ -100,17 +100,23 @@ internal sealed class ResponseMasker(IApiNode node, ServerCallContext context)
     private static bool HasJson(MessageDescriptor type, HashSet<MessageDescriptor> seen) => seen.Add(type) && type.Fields
         .InFieldNumberOrder().Any(field => IsJson(field) || (field.FieldType == FieldType.Message && HasJson(field.MessageType, seen)));
 
-    // The descriptions in a history or an explanation quote only text that is masked already, so they needn't be withheld.
-    private static string Hide(FieldDescriptor field, string text, SensitiveMask mask) => field.Name switch
+    private static string Hide(IMessage owner, FieldDescriptor field, string text, SensitiveMask mask) => field.Name switch
     {
         "document_json" => Encoding.UTF8.GetString(mask.HideInDocument(Encoding.UTF8.GetBytes(text))),
         _ when IsJson(field) => Encoding.UTF8.GetString(mask.HideInJson(Encoding.UTF8.GetBytes(text))),
         "message" or "stdout" or "stderr" or "output_error" or "blocked_message" => mask.HideInText(text),
-        "text" when field.ContainingType == TaskLogEntry.Descriptor => mask.HideInText(text),
-        "summary" when mask.IsIncomplete => SensitiveCopies.Placeholder,
-        "text" or "summary" or "input_summary" => mask.HideCopies(text),
+        "text" when MayQuoteValues(owner) => mask.HideInText(text),
+        "summary" => mask.HideInText(text) is var hidden and not SensitiveRemnants.Withheld ? hidden : SensitiveCopies.Placeholder,
+        "input_summary" when mask.IsIncomplete => SensitiveCopies.Placeholder,
+        "text" or "input_summary" => mask.HideCopies(text),
         _ => text,
     };
+
+    // Other descriptions quote neither an error nor a payload, so they needn't be withheld.
+    private static bool MayQuoteValues(IMessage owner) => owner is TaskLogEntry
+        or V1.TaskExplanation { State: V1.TaskState.Failed or V1.TaskState.Cancelled }
+        or V1.HistoryEntry { Kind: V1.HistoryKind.Failed or V1.HistoryKind.Lost or V1.HistoryKind.Cancelled }
+        or V1.HistoryEntry { Kind: V1.HistoryKind.Snoozed or V1.HistoryKind.Event };
 
     private async Task<SensitiveMask?> FindMaskAsync(IMessage request, IMessage response)
     {

@@ -11,6 +11,9 @@ internal sealed class OutputLineReporter(MemoryStream output, Action<string> rep
     // Each byte that isn't valid UTF-8 is shown as four characters.
     private const int PieceBytesMax = LogEntry.TextBytesMax / 4;
 
+    // A long line is split after a separator within this many bytes, because a short sensitive value can't be recognized in halves.
+    private const int WordBytesMax = 16;
+
     private int _reportedBytes;
 
     private ReadOnlySpan<byte> Unreported => output.GetBuffer().AsSpan(_reportedBytes, (int)output.Length - _reportedBytes);
@@ -33,6 +36,9 @@ internal sealed class OutputLineReporter(MemoryStream output, Action<string> rep
     {
         var lines = rest[..Math.Min(rest.Length, PieceBytesMax)].LastIndexOf((byte)'\n') + 1;
         if (lines > 0 || rest.Length <= PieceBytesMax) return lines;
+        if (rest[(PieceBytesMax - WordBytesMax)..PieceBytesMax].LastIndexOfAny(" \t\",;="u8) is >= 0 and var separator)
+            return PieceBytesMax - WordBytesMax + separator + 1;
+
         // Don't split a multibyte character.
         var start = rest[..PieceBytesMax].LastIndexOfAnyExceptInRange((byte)0x80, (byte)0xBF);
         return start > 0 ? start : PieceBytesMax;

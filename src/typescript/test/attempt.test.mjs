@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { jobRequest } from '../dist/client/requests.js';
 import { handler } from '../dist/index.js';
 import { Attempt } from '../dist/worker/attempt.js';
+import { createHello, indexHandlers } from '../dist/worker/hello.js';
 
 test('a job that a handler enqueues under a reusable key names its caller', async () => {
   const callerIn = (namespace) => jobRequest('a:poll', {}, { key: 'k', ifKeyExists: 'replace' }, namespace).enqueuedBy;
@@ -44,6 +45,14 @@ test("the application's log has the frames of a sensitive handler's error, but n
 
   assert.deepEqual(logged.map((text) => text.includes('hush')), [false, false, true]);
   assert.match(logged[0], /TypeError\n {4}at .*attempt\.test\.mjs[^]*Caused by: Error/);
+});
+
+test('a result is unmarked only if its handler says so', () => {
+  const declared = (options) => createHello(indexHandlers([handler('a:reset', options, () => {})]), {}).pools[0].tasks[0].sensitive;
+
+  assert.deepEqual(declared({ sensitive: ['token'] }), ['token']);
+  assert.deepEqual(declared({ sensitive: ['token'], sensitiveResult: false }), ['token', 'swim-unmarked-result']);
+  assert.deepEqual(declared({ sensitiveResult: false }), []);
 });
 
 test('a job has the marks of its handler and its caller', () => {

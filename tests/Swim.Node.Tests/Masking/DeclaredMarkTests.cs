@@ -118,6 +118,42 @@ public sealed class DeclaredMarkTests
 
     [Fact]
     [Trait("Speed", "Long")]
+    public async Task An_error_that_was_stored_before_its_mark_is_examined_completely_or_withheld()
+    {
+        await using var node = await MaskingNode.StartAsync(static swim => swim.AddTasks<Unmarked>());
+        var ids = new List<string>();
+        foreach (var count in (int[])[2_000, 50_000])
+        {
+            var filler = string.Join(',', Enumerable.Repeat("100", count));
+            var run = await node.Client.StartAsync(new V1.SubmitWorkflowRequest
+            {
+                Document = "tasks: [{ id: t, tool: 'vault:reject', arguments: { resetToken: $INPUT.resetToken, user: ada } }]",
+                InputJson = $$"""{"copy":"{{_marker}}","filler":[{{filler}}],"resetToken":"{{_marker}}"}""",
+            });
+            await run.EndAsync().WaitAsync(MaskingNode.Timeout);
+            ids.Add(run.Id);
+        }
+
+        await node.DeployAsync(static swim => swim.AddTasks<Vault>());
+        await MaskingNode.UntilAsync(async () => (await node.Client.ListAsync(new() { Error = _marker })).Workflows.Count == 0);
+
+        AssertMasked((await node.Client.ListAsync(new() { Details = true })).ToString(), "Rejected ***", SensitiveRemnants.Withheld);
+        Assert.Empty((await node.Client.ListAsync(new() { Search = _marker })).Workflows);
+        foreach (var id in ids) AssertMasked(await node.SwimAsync("history", id) + await node.SwimAsync("get", id), "Rejected ***");
+    }
+
+    [Fact]
+    public void A_result_may_be_marked_unless_every_declaration_denies_it()
+    {
+        MarkDeclaration unmarked = new("a:b", $"pin,{SensitivePaths.UnmarkedResult}"), unknown = new("a:b", "pin");
+
+        Assert.False(DeclaredMarks.Empty.With(unmarked).MayHaveMarkedResult("a:b"));
+        Assert.True(DeclaredMarks.Empty.With(unmarked).With(unknown).MayHaveMarkedResult("a:b"));
+        Assert.True(DeclaredMarks.Empty.With(unknown).With(unmarked).MayHaveMarkedResult("a:b"));
+    }
+
+    [Fact]
+    [Trait("Speed", "Long")]
     public async Task Only_a_marked_result_holds_back_the_log_and_the_progress_message()
     {
         await using var node = await MaskingNode.StartAsync(static swim => swim.AddTasks<Vault>());

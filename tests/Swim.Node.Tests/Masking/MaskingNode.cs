@@ -143,7 +143,8 @@ internal sealed partial class MaskingNode : IAsyncDisposable, ILoggerProvider, I
     private async Task StartHostAsync()
     {
         var options = new NodeOptions { DataDirectory = _directory.FullName, GrpcPort = 0, HttpPort = 0, UdpPort = 0 };
-        _host = await NodeHost.StartAsync(options with { HistoryAfterMib = 0 }, _loggers, default);
+        options = options with { HistoryAfterMib = 0, AllowShell = true, HttpAllow = [IPNetwork.Parse("127.0.0.0/8")] };
+        _host = await NodeHost.StartAsync(options, _loggers, default);
         _http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{_host.HttpPort}"), Timeout = Timeout };
     }
 

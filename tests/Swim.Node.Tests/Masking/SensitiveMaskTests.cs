@@ -13,13 +13,16 @@ public sealed class SensitiveMaskTests
     public void Possible_copies_do_not_displace_marked_values()
     {
         string[] cards = [.. Enumerable.Range(1_000, 200).Select(static number => $"card-{number}")];
-        var json = JsonSerializer.SerializeToUtf8Bytes(
-            new { cards, orders = Enumerable.Range(1_000, 100).Select(static number => $"order-{number}") });
+        var marked = SensitiveMask.Of("cards", JsonSerializer.SerializeToUtf8Bytes(new { cards }))!;
 
-        var mask = SensitiveMask.Of("cards", json)!.WithPossibleCopies(json);
+        var mask = marked.WithPossibleCopies(Orders(100));
 
         Assert.All(cards, card => Assert.Equal("***", mask.HideInText(card)));
         Assert.Equal("***", mask.HideInText("order-1050"));
+        Assert.Equal(SensitiveRemnants.Withheld, marked.WithPossibleCopies(Orders(300)).HideInText("order-1299"));
+
+        static byte[] Orders(int count) =>
+            JsonSerializer.SerializeToUtf8Bytes(Enumerable.Range(1_000, count).Select(static number => $"order-{number}"));
     }
 
     [Theory]
@@ -43,6 +46,8 @@ public sealed class SensitiveMaskTests
     [InlineData("reset_token", """{"resetToken":1,"reset-token":2,"token":3}""", """{"resetToken":"***","reset-token":"***","token":3}""")]
     [InlineData("p", """{"a":"cvv=737;","b":"7370","p":737}""", """{"a":"***","b":"7370","p":"***"}""")]
     [InlineData("p", """{"a":"Basic YWRhOmh1bnRlcjI=","p":"hunter2"}""", """{"a":"***","p":"***"}""")]
+    [InlineData("body", """{"body":"[1]","json":[1],"status":200}""", """{"body":"***","json":"***","status":200}""")]
+    [InlineData("stdout", """{"exit_code":0,"stdout_base64":"/w=="}""", """{"exit_code":0,"stdout_base64":"***"}""")]
     [InlineData("x", "17", "17")]
     [InlineData("x", "", "")]
     public void Marked_members_and_copies_of_their_values_are_replaced(string paths, string json, string expected) =>
@@ -98,27 +103,28 @@ public sealed class SensitiveMaskTests
     }
 
     [Theory]
-    [InlineData(2_100)]
-    [InlineData(5_000)]
-    [InlineData(50_000)]
-    public void A_summary_masks_a_large_value_and_its_copy_and_shows_later_arguments(int length)
+    [InlineData(5_000, "c: \"k=***\", d: 7, f: \"xxx")]
+    [InlineData(50_000, "c: \"***\", d: \"***\", f: \"***\"")]
+    public void A_summary_masks_the_copy_of_a_later_value(int length, string expected)
     {
-        var value = $"PEM{new string('s', length)}";
-        var json = JsonSerializer.SerializeToUtf8Bytes(new { c = $"k={value[..2_103]}", p = value, z = 7 });
+        var json = JsonSerializer.SerializeToUtf8Bytes(new { c = "k=8f3k-2m9x", d = 7, f = new string('x', length), p = "8f3k-2m9x" });
 
-        var masked = SensitiveMask.OfStart("p", json)!.HideInStart(json);
+        Assert.StartsWith(expected, InputSummary.Of(SensitiveMask.Of("p", [])!.HideInStart(json)));
+    }
 
-        Assert.Equal("c: \"k=***\", p: \"***\", z: 7", InputSummary.Of(masked));
+    [Theory, InlineData("""{"c":"QQQQ","f":"xx"""), InlineData("""{"c":"QQQQ","""), InlineData("""{"c":"QQQQ",?,"p":"QQQQ"}""")]
+    public void JSON_that_cannot_be_read_to_its_end_may_have_any_value(string json)
+    {
+        Assert.DoesNotContain("Q", Hide("p", json));
+        Assert.Equal(SensitiveRemnants.Withheld, SensitiveMask.Of("p", Encoding.UTF8.GetBytes(json))!.HideInText("Failed."));
     }
 
     [Fact]
-    public void A_truncated_value_is_remembered_by_its_start()
+    public void Full_headers_can_still_be_marked()
     {
-        var mask = SensitiveMask.Of("p", [])!;
+        var full = StepHeaders.Encode([.. Enumerable.Range(0, 64).Select(static number => KeyValuePair.Create($"h{number}", "1"))]);
 
-        var masked = mask.HideInJson("""{"c":"k=PEM\n-start-and-the-rest","p":"PEM\n-start-an\u00"""u8);
-
-        Assert.Equal("{\"c\":\"k=***\",\"p\":\"***\"", Encoding.UTF8.GetString(masked));
+        Assert.Equal(SensitivePaths.All, RunMasks.PathsIn(StepHeaders.WithSensitive(full, "pin")));
     }
 
     [Fact]
@@ -146,6 +152,8 @@ public sealed class SensitiveMaskTests
     [InlineData("пароль", @"\xd0\xbf", null)]
     [InlineData("q7w8e9r0t1y2u3i4", "Got 'q7w...t1y2u3i4'", null)]
     [InlineData("q7w8e9r0", "Got q7w8e", null)]
+    [InlineData("q7w8e9r0", "Correct 'q7w8e9r...'.", null)]
+    [InlineData("q7w8e9r0", "Exit code 1: ...7w8e9r0 is wrong", null)]
     [InlineData("q7w8e9r0", "e9r0 is wrong", null)]
     public void Text_is_withheld_if_a_value_may_remain_in_it(string value, string text, string? expected) => Assert.Equal(
         expected ?? SensitiveRemnants.Withheld,

@@ -27,7 +27,8 @@ internal static class AttemptMasks
         // The output of an unsuccessful attempt is a program's tail, or else an unfinished result.
         if (!hasSucceeded && OutputTail.Decode(outcome.Output) is { } tail)
             outcome = outcome with { Output = new OutputTail(Hide(mask, tail.StandardOutput), Hide(mask, tail.StandardError)).Encode() };
-        else mask = mask.WithValuesIn(outcome.Output.Span);
+        else if (!DecisionAnswer.IsEncodedIn(outcome.Output) && !ReturnedWorkflow.IsEncodedIn(outcome.Output))
+            mask = mask.WithValuesIn(outcome.Output.Span);
         return ended with { Outcome = outcome, Notes = ended.Notes is { } notes ? Hide(mask, notes) : null };
     }
 
@@ -48,21 +49,17 @@ internal static class AttemptMasks
         SensitiveMask.Of(RunMasks.PathsOf(cells), output.Span) is { HasValues: true } mask ? mask : null;
 
     /// <summary>
-    /// Returns true if the handler's result may have marked members. Its log may then contain a value that only the result will identify.
-    /// Unless the worker has said so, that is assumed if the handler declares a path that its arguments don't have.
+    /// Returns true if the task's result may have marked members. Its log may then contain a value that only the result will identify.
     /// </summary>
     public static bool MayLogResult(WorkflowCells cells, AttemptId attempt)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
-        if (task.IsReplayed || RunMasks.DeclaredFor(cells, task.Tool) is not { Length: > 0 } paths) return false;
-        if (cells.OwningBucket!.Resources.Marks!.Current.HasMarkedResult(task.Tool) is { } isMarked) return isMarked;
-        if (ArgumentsOf(cells, attempt, ProgressArgumentBytesMax) is not { } arguments) return true;
+        if (task.Tool != ToolCatalog.Shell)
+            return !task.IsReplayed && cells.OwningBucket!.Resources.Marks?.Current.MayHaveMarkedResult(task.Tool) == true;
 
-        // A member that is null is present too, but a mask would leave it as it is.
-        var json = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(arguments.Span).Replace("\":null", "\":0", StringComparison.Ordinal));
-        return Array.Exists(
-            SensitivePaths.Split(paths),
-            path => path == SensitivePaths.All || SensitiveMask.Of(path, [])!.HideInJson(json).AsSpan().SequenceEqual(json));
+        // A program's log is its output, which becomes a result with any members if the task has `output: json`.
+        return RunMasks.PathsOf(cells).Length > 0
+            && (ArgumentsOf(cells, attempt, ArgumentBytesMax) is not { } arguments || arguments.Span.IndexOf("\"output\":"u8) >= 0);
     }
 
     private static SensitiveMask? Of(WorkflowCells cells, AttemptId attempt, int bytesMax)
@@ -70,6 +67,7 @@ internal static class AttemptMasks
         if (RunMasks.PathsOf(cells) is not { Length: > 0 } paths) return null;
         if (ArgumentsOf(cells, attempt, bytesMax) is not { } arguments) return SensitiveMask.Everything;
         var task = cells.Definition!.Tasks[attempt.Task];
+        if (task.Tool == ToolCatalog.Shell && MarksOutput(SensitiveMask.Of(paths, [])!)) return SensitiveMask.Everything;
 
         // A job has few values, and a workflow method sees more than its arguments.
         var mask = task.IsReplayed || (task.Id == JobConventions.TaskId && cells.Lineage is null)
@@ -79,6 +77,9 @@ internal static class AttemptMasks
         // Any argument of a step may be a copy of a value that the mask doesn't know.
         return task.Id == JobConventions.TaskId ? mask : mask.WithPossibleCopies(arguments.Span);
     }
+
+    // A program's log and error message are made of its output.
+    private static bool MarksOutput(SensitiveMask mask) => mask.Marks("stdout") || mask.Marks("stderr") || mask.Marks("json");
 
     private static ReadOnlyMemory<byte>? ArgumentsOf(WorkflowCells cells, AttemptId attempt, int bytesMax)
     {

@@ -12,6 +12,7 @@ from ._durations import Duration, to_milliseconds
 from ._json_writer import write_json
 from ._messages import Message, WorkerTask
 from ._parameters import Parameters
+from ._sensitive import UNMARKED_RESULT
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -71,9 +72,12 @@ class Handler(Target[T_co], Generic[P, T_co]):
     def _declare(self) -> Iterator[tuple[str, Message]]:
         """Yields each of the handler's names with its declaration for the node."""
         sources = {setting: self._parameters.limit_source(setting, by) for setting, by in self._by.items()}
+        marks = self._sensitive_paths
+        if marks and not self._parameters.may_be_in_result(marks):
+            marks = [*marks, UNMARKED_RESULT]
         for name in (self.name, *self.aliases):
             alias_of = "" if name == self.name or self._task.limits.group else self.name
-            task = WorkerTask(name=name.partition(":")[2], limits={**sources, "alias_of": alias_of}, sensitive=self._sensitive_paths)
+            task = WorkerTask(name=name.partition(":")[2], limits={**sources, "alias_of": alias_of}, sensitive=marks)
             task.MergeFrom(self._task)
             yield name, task
 

@@ -19,6 +19,9 @@ _WHOLE_VALUE = "swim-value"
 _NULL_MARKER = "swim-null"
 _IGNORED_NAMES_MAX = 16
 
+# A sensitive entry that consists only of names. The node interprets wildcards and the other notations.
+_PLAIN_PATH = re.compile(r"[^\W\d][\w-]*(\.[^\W\d][\w-]*)*")
+
 _log = logging.getLogger(__package__)
 
 
@@ -134,11 +137,17 @@ class Parameters:
                 paths += [rest] if rest else [field.name for field in self._record_fields]
         return list(dict.fromkeys(paths))
 
+    def may_be_in_result(self, paths: Sequence[str]) -> bool:
+        """Returns False if the return type shows that none of these sensitive paths match a member of the result."""
+        names = member_names_in([resolve(self._signature.return_annotation, self._globals)])
+        if names is None or not all(map(_PLAIN_PATH.fullmatch, paths)):
+            return True
+        return not set(map(_normalized, names)).isdisjoint(_normalized(path.rpartition(".")[2]) for path in paths)
+
     def _check_sensitive(self, entry: str) -> None:
         result = resolve(self._signature.return_annotation, self._globals)
         nested = None if self._rest else member_names_in([result, *(member.hint for member in self._members)])
-        # The node interprets wildcards and the other notations.
-        if nested is None or not re.fullmatch(r"[^\W\d][\w-]*(\.[^\W\d][\w-]*)*", entry):
+        if nested is None or not _PLAIN_PATH.fullmatch(entry):
             return
         known = {_normalized(name) for name in (*nested, *(member.name for member in self._members))}
         if not known.issuperset(map(_normalized, entry.split("."))):

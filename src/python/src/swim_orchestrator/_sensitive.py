@@ -4,6 +4,9 @@ import traceback
 
 HEADER = "swim-sensitive"
 
+# Without this entry in a handler's declaration, the node holds back progress messages and logs, which may quote a value of the result.
+UNMARKED_RESULT = "swim-unmarked-result"
+
 _CAUSES_MAX = 8
 
 

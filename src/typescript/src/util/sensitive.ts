@@ -3,6 +3,9 @@
 /** The header that lists the sensitive members of a run. */
 export const SENSITIVE_HEADER = 'swim-sensitive';
 
+/** Without this entry in a handler's declaration, the node holds back progress messages and logs, which may quote a value of the result. */
+export const UNMARKED_RESULT = 'swim-unmarked-result';
+
 /** Returns the types and stack frames of an error and its causes. Messages are left out, because they can quote values. */
 export function describeWithoutValues(thrown: unknown): string {
   return `The message is withheld because it may contain a sensitive value.\n${framesOf(thrown, 0)}`;

@@ -64,6 +64,12 @@ export interface HandlerOptions {
   /** The members of the arguments and the result to mask, such as `'token'` or `'cards.number'`, or `'*'` for all of them. */
   sensitive?: readonly string[] | undefined;
 
+  /**
+   * Whether the result can have a member that `sensitive` lists. Unless this is `false`, progress messages are withheld, and an attempt's
+   * log appears only when the attempt ends.
+   */
+  sensitiveResult?: boolean | undefined;
+
   /** The handler's earlier names, as `pool:task`, so that jobs which were stored under those names still run. */
   aliases?: readonly string[] | undefined;
 
@@ -95,6 +101,7 @@ const CHECKS: Checks<HandlerOptions> = {
     "an array of names, such as ['token']",
     (value) => Array.isArray(value) && value.every((item) => typeof item === 'string' && item.trim() !== ''),
   ),
+  sensitiveResult: flag,
   aliases: texts,
   inputSchema: record,
 };

@@ -6,6 +6,7 @@ import {
 import { checkOptions, count, duration, flag, record, rule, texts, type Checks } from '../util/checks.js';
 import { toInt64 } from '../util/duration.js';
 import { toJson } from '../util/json.js';
+import { UNMARKED_RESULT } from '../util/sensitive.js';
 import { isHandler, type Handler } from './handler.js';
 import type { PoolOptions, WorkerOptions } from './options.js';
 
@@ -57,13 +58,14 @@ export function createHello(handlers: ReadonlyMap<string, Handler>, options: Wor
 
 function taskOf(name: string, { options }: Handler, aliasOf: string): WorkerTask {
   const { concurrency, concurrencyBy, rate, rateBy, fairnessBy, group, circuitBreaker, breakAfter, needsMajority } = options;
+  const { sensitive = [], sensitiveResult = true } = options;
   return create(WorkerTaskSchema, {
     name,
     attempts: options.attempts,
     timeoutMs: toInt64(options.timeout),
     heartbeatTimeoutMs: toInt64(options.heartbeatTimeout),
     inputSchemaJson: options.inputSchema && toJson(options.inputSchema),
-    sensitive: [...(options.sensitive ?? [])],
+    sensitive: sensitive.length === 0 || sensitiveResult ? [...sensitive] : [...sensitive, UNMARKED_RESULT],
     limits: {
       enforce: true,
       concurrency, concurrencyBy, rate, rateBy, fairnessBy, group, aliasOf, circuitBreaker, breakAfter, needsMajority,

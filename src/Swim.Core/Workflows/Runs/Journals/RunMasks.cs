@@ -11,7 +11,7 @@ namespace Swim.Core.Workflows;
 /// </summary>
 internal static class RunMasks
 {
-    // How much is examined, so that the cost doesn't grow with the size of a run. The quick limit is for work that every task causes.
+    // How much is examined, so that the cost doesn't grow with the size of a run. The quick limit is for every task and listed row.
     private const int BytesMax = 4 << 20;
     private const int QuickBytesMax = 128 << 10;
 
@@ -21,14 +21,11 @@ internal static class RunMasks
     private const int DescendantsMax = 1_024;
 
     /// <summary>
-    /// Returns a mask that knows only the start of the top-level workflow's input, so that a list can afford one for each row. Returns null
-    /// if nothing is marked. <paramref name="headers"/> are those of a signal, if one is shown.
+    /// Returns a mask for JSON that knows no values yet, or null if nothing is marked. It doesn't find copies of the run's other values.
+    /// <paramref name="headers"/> are those of a signal, if one is shown.
     /// </summary>
-    public static SensitiveMask? Of(WorkflowCells cells, ReadOnlyMemory<byte> headers = default, string morePaths = "")
-    {
-        var paths = SensitivePaths.Union(SensitivePaths.Union(PathsOf(cells), PathsIn(headers)), morePaths);
-        return paths.Length == 0 ? null : SensitiveMask.OfStart(paths, RootInputOf(cells).Span);
-    }
+    public static SensitiveMask? Of(WorkflowCells cells, ReadOnlyMemory<byte> headers = default, string morePaths = "") =>
+        SensitiveMask.Of(SensitivePaths.Union(SensitivePaths.Union(PathsOf(cells), PathsIn(headers)), morePaths), []);
 
     /// <summary>
     /// Returns a mask for any text of a workflow, or null if nothing is marked. It withholds all text if the run is too large to examine.
@@ -40,29 +37,29 @@ internal static class RunMasks
         // A step that calls a handler can quote only its own arguments.
         if (cells is { Lineage: not null, Definition.Kind: WorkflowKind.Job, Submission.Input.Length: <= QuickBytesMax, Input: { } input })
             return OfStep(cells, paths, input.Span);
-        return ValuesOf(cells, paths) is { } values ? SensitiveMask.Of(paths, values) : SensitiveMask.Everything;
+        return MaskOf(paths, ValuesOf(cells, paths, BytesMax));
     }
 
     /// <summary>Like <see cref="OfAllValues"/>, but cheap enough for every task, so it gives up on smaller runs.</summary>
-    public static SensitiveMask? OfSmallRun(WorkflowCells cells) => PathsOf(cells) is not { Length: > 0 } paths ? null
-        : ValuesOf(cells, paths, QuickBytesMax) is (var values, true) ? SensitiveMask.Of(paths, values)
-        : SensitiveMask.Everything;
+    public static SensitiveMask? OfSmallRun(WorkflowCells cells) =>
+        PathsOf(cells) is { Length: > 0 } paths ? MaskOf(paths, ValuesOf(cells, paths, QuickBytesMax)) : null;
 
     /// <summary>
     /// Returns a mask for the text of a step with these arguments. If the run has too many values to tell which arguments are copies of
     /// marked ones, all of them count as marked.
     /// </summary>
     public static SensitiveMask OfStep(WorkflowCells cells, string paths, ReadOnlySpan<byte> arguments) =>
-        ValuesOf(cells, paths, QuickBytesMax) is (var values, true) && SensitiveMask.Of(paths, values) is { IsIncomplete: false } mask
+        ValuesOf(cells, paths, QuickBytesMax) is { } values && SensitiveMask.Of(paths, values) is { IsIncomplete: false } mask
             ? mask.WithValuesIn(arguments)
             : SensitiveMask.Of(paths, [])!.WithAllValuesIn(arguments);
 
     /// <summary>
-    /// Returns a JSON array of the inputs, results and signals that a workflow's tasks may have seen, and that may have marked members.
-    /// Returns null if the run is too large to examine, or if some of them haven't arrived.
+    /// Returns a JSON array of the inputs, results and signals that a workflow or its descendants may have seen, and that may have marked
+    /// members. Returns null if the run is too large to examine, or if some of them haven't arrived.
     /// </summary>
-    public static byte[]? ValuesOf(WorkflowCells cells, string paths) =>
-        ValuesOf(cells, paths, BytesMax) is (var values, true) ? values : null;
+    public static byte[]? ValuesWithDescendants(WorkflowCells cells, string paths, int bytesMax = BytesMax) => ValuesIn(
+        cells.SelfAndAncestors().Skip(1).SelectMany(SourcesOf).Concat(DescendantsOf(cells).Prepend(cells).SelectMany(OwnSourcesOf)),
+        cells, paths, bytesMax);
 
     /// <summary>Returns the paths that workers have declared for a handler.</summary>
     public static string DeclaredFor(WorkflowCells cells, string tool) => cells.OwningBucket!.Resources.Marks?.Current.Of(tool) ?? "";
@@ -103,10 +100,6 @@ internal static class RunMasks
         return paths;
     }
 
-    /// <summary>Returns the first chunk of the top-level workflow's input.</summary>
-    public static ReadOnlyMemory<byte> RootInputOf(WorkflowCells cells) =>
-        cells.Root is { } root && root.PeekSubmission() is { } submission ? root.FirstChunkOf(submission.Input) ?? default : default;
-
     /// <summary>Returns the sensitive paths in encoded headers.</summary>
     public static string PathsIn(ReadOnlyMemory<byte> headers) => headers.Span.IndexOf("\"swim-sensitive\""u8) < 0
         ? ""
@@ -131,17 +124,22 @@ internal static class RunMasks
             .Where(static cell => cell.Status.IsControl).Select(cell => cells.ChildOf((int)cell.Key.Subkey.A)).OfType<WorkflowCells>()
             .Concat(cells.StepChildren()).SelectMany(static child => DescendantsOf(child).Prepend(child));
 
-    // A list calls this for each failed row, so it examines more than the start of the input only if a step's handler adds marks.
+    // A list calls this for each failed row, so it withholds the messages of a run that isn't small.
     private static SensitiveMask? OfStoredErrors(WorkflowCells cells) =>
-        PathsWithDescendants(cells) is { Length: > 0 } paths && paths != PathsOf(cells)
-            ? Of(cells, morePaths: paths)!.WithValuesIn(ValuesOf(cells, paths, QuickBytesMax).Json)
-            : Of(cells);
+        PathsWithDescendants(cells) is { Length: > 0 } paths ? MaskOf(paths, ValuesWithDescendants(cells, paths, QuickBytesMax)) : null;
 
-    private static (byte[] Json, bool IsComplete) ValuesOf(WorkflowCells cells, string paths, int bytesMax)
+    private static SensitiveMask MaskOf(string paths, byte[]? values) =>
+        values is null ? SensitiveMask.Everything : SensitiveMask.Of(paths, values)!;
+
+    // Returns the values that a workflow's own tasks may have seen.
+    private static byte[]? ValuesOf(WorkflowCells cells, string paths, int bytesMax) =>
+        ValuesIn(cells.SelfAndAncestors().SelectMany(SourcesOf), cells, paths, bytesMax);
+
+    private static byte[]? ValuesIn(IEnumerable<Source> sources, WorkflowCells cells, string paths, int bytesMax)
     {
         var (json, mask, examined, isComplete) = (new ArrayBufferWriter<byte>(), SensitiveMask.Of(paths, [])!, 0L, true);
         json.Write("["u8);
-        foreach (var (length, read) in cells.SelfAndAncestors().SelectMany(SourcesOf))
+        foreach (var (length, read) in sources)
         {
             if (examined + SourceBytes + length > bytesMax || read() is not { } value)
             {
@@ -157,15 +155,17 @@ internal static class RunMasks
 
         json.Write("null]"u8);
         cells.OwningBucket!.Budget.Spend(examined);
-        return (json.WrittenSpan.ToArray(), isComplete);
+        return isComplete ? json.WrittenSpan.ToArray() : null;
     }
 
-    private static IEnumerable<Source> SourcesOf(WorkflowCells run)
+    private static IEnumerable<Source> SourcesOf(WorkflowCells run) =>
+        OwnSourcesOf(run).Concat(run.StepChildren().SelectMany(InputAndResultsOf));
+
+    private static IEnumerable<Source> OwnSourcesOf(WorkflowCells run)
     {
         foreach (var source in InputAndResultsOf(run)) yield return source;
         foreach (var cell in run.OfKind(CellKind.Event))
             yield return new(cell.Payload.Length, () => CellPayloads.Read(cell, EventValue.Read).Payload);
-        foreach (var source in run.StepChildren().SelectMany(InputAndResultsOf)) yield return source;
     }
 
     private static IEnumerable<Source> InputAndResultsOf(WorkflowCells run)

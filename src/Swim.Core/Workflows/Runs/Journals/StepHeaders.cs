@@ -25,7 +25,7 @@ internal static class StepHeaders
     }
 
     /// <summary>
-    /// Adds sensitive paths to headers. If the list doesn't fit, everything is marked instead. Headers that are full stay unchanged.
+    /// Adds sensitive paths to headers. If the list doesn't fit, everything is marked instead, which the limits always allow.
     /// </summary>
     public static ReadOnlyMemory<byte> WithSensitive(ReadOnlyMemory<byte> headers, string paths)
     {
@@ -63,6 +63,7 @@ internal static class StepHeaders
         var (count, bytes) = (0, 0L);
         foreach (var (name, value) in headers)
         {
+            if (name == SensitivePaths.Header && value == SensitivePaths.All) continue;
             var size = Encoding.UTF8.GetByteCount(value);
             if (name != InheritedLabels.Header) (count, bytes) = (count + 1, bytes + Encoding.UTF8.GetByteCount(name) + size);
             else if (size > InheritedLabels.BytesMax) return false;
