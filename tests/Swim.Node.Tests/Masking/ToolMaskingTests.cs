@@ -21,7 +21,7 @@ public sealed class ToolMaskingTests
 
         // The error message has only the end of the output, and the log splits a long line.
         await AssertMaskedAsync(node, Shell("printf '%s%1018s' $P x; exit 1"), "pin", SensitiveRemnants.Withheld);
-        await AssertMaskedAsync(node, Shell("printf '%2045s%s\\n' ' ' $P"), "pin", "***");
+        await AssertMaskedAsync(node, Shell("printf '%2045s%s\\n' ' ' $P; sleep 1.5"), "pin", "***");
     }
 
     [Fact]
@@ -31,8 +31,10 @@ public sealed class ToolMaskingTests
         const string Print = """printf '{"token":"%s%s","user":"ada"}\n' hu sh-token""";
 
         await AssertMaskedAsync(node, Shell($"{Print}; exit 1"), "stdout,pin", SensitiveRemnants.Withheld);
-        await AssertMaskedAsync(node, Shell(Print, "output: json,"), "stdout,pin", SensitiveRemnants.Withheld);
-        await AssertMaskedAsync(node, Shell(Print, "output: json,"), "token,pin", "ada");
+        await AssertMaskedAsync(node, Shell(Print, "output: json,"), "stdout,pin", "***");
+
+        // The delay gives the log time to reach the node before the result.
+        await AssertMaskedAsync(node, Shell($"{Print}; sleep 1.5", "output: json,"), "token,pin", "ada");
     }
 
     [Fact]
@@ -47,7 +49,7 @@ public sealed class ToolMaskingTests
         await answering;
 
         // The error quotes the start of an invalid address, which ends within the value.
-        var start = "invalid/".PadRight(DocumentPath.Shorten(new string('x', 1_000)).Length - "hush-...".Length, 'x');
+        var start = "http://ada@127.0.0.1/".PadRight(DocumentPath.Shorten(new string('x', 1_000)).Length - "hush-...".Length, 'x');
         await AssertMaskedAsync(node, Get($"{start}$INPUT.pin"), "pin", "must be an http");
     }
 
@@ -75,12 +77,17 @@ public sealed class ToolMaskingTests
             InputJson = """{"pin":"hush-7q"}""",
             Headers = { ["swim-sensitive"] = marks },
         });
-        await run.EndAsync().WaitAsync(MaskingNode.Timeout);
+        var (ended, shown) = (run.EndAsync().WaitAsync(MaskingNode.Timeout), "");
+        await MaskingNode.UntilAsync(async () =>
+        {
+            var isLast = ended.IsCompleted;
+            shown += await node.SwimAsync("logs", run.Id, "t");
+            return isLast;
+        });
 
-        // The client's response isn't masked, so it shows what the node has stored.
-        var shown = string.Join(
-            '\n', await node.Client.LogsAsync(new() { WorkflowId = run.Id, TaskId = "t" }), node.Logs,
-            await node.GetAsync($"/v1/workflows/{run.Id}?task_id=t"), await node.SwimAsync("get", run.Id, "--task", "t"),
+        // The client's response isn't masked, so it shows the error as the node has stored it.
+        shown += string.Join(
+            '\n', (await ended).Tasks[0].Error, node.Logs, await node.SwimAsync("get", run.Id, "--task", "t", "-o", "json"),
             await node.SwimAsync("history", run.Id), await node.SwimAsync("list", "--wide", "-o", "json"));
         Assert.DoesNotMatch("hush|h-7q", shown);
         Assert.All(visible, text => Assert.Contains(text, shown));
