@@ -31,6 +31,7 @@ public sealed class RecordCodecTests
     [InlineData(18, true)]
     [InlineData(20, true)]
     [InlineData(21, true)]
+    [InlineData(22, true)]
     [InlineData(6, false)]
     public void Metadata_of_another_version_is_read_as_far_as_it_is_known(int fields, bool readable)
     {
@@ -40,6 +41,7 @@ public sealed class RecordCodecTests
             (fields >= 14 ? new PacketVersions(2, 3) : new PacketVersions(1, 1), fields >= 15 ? 4 : 0), (read.Versions, read.Level));
         if (readable) Assert.Equal((fields >= 16 ? 25 : 0, fields >= 17), (read.CentreShare, read.IsEphemeral));
         if (readable) Assert.Equal((fields >= 18, fields >= 20), (read.HoldsLevel, read.IsStarting));
+        if (readable) Assert.Equal(fields >= 21 ? 5 : 0, read.GracefulStops);
     }
 
     [Theory]
@@ -48,6 +50,7 @@ public sealed class RecordCodecTests
     [InlineData(18)]
     [InlineData(19)]
     [InlineData(20)]
+    [InlineData(21)]
     public void Trailing_flags_are_encoded_only_if_they_are_set(int fields)
     {
         Assert.True(RecordCodec.TryDecodeMeta(Written(fields), out var read));
@@ -57,9 +60,9 @@ public sealed class RecordCodecTests
     [Fact]
     public void What_a_later_program_says_besides_is_told_on_as_it_was()
     {
-        Assert.True(RecordCodec.TryDecodeMeta(Written(21), out var read));
-        Assert.Equal(Written(21), RecordCodec.EncodeMeta(read));
-        Assert.True(RecordCodec.TryDecodeMeta(Written(21), out var again));
+        Assert.True(RecordCodec.TryDecodeMeta(Written(22), out var read));
+        Assert.Equal(Written(22), RecordCodec.EncodeMeta(read));
+        Assert.True(RecordCodec.TryDecodeMeta(Written(22), out var again));
         Assert.Equal(read, again);
         Assert.NotEqual(read, read with { Unknown = default });
     }
@@ -74,7 +77,7 @@ public sealed class RecordCodecTests
     [InlineData("C6 FF FF FF FF", false)]
     public void A_later_field_is_whole_or_the_metadata_is_refused(string field, bool readable)
     {
-        byte[] bytes = [.. Written(21)[..^5], .. Convert.FromHexString(field.Replace(" ", "", StringComparison.Ordinal))];
+        byte[] bytes = [.. Written(22)[..^5], .. Convert.FromHexString(field.Replace(" ", "", StringComparison.Ordinal))];
         Assert.Equal(readable, RecordCodec.TryDecodeMeta(bytes, out _));
     }
 
@@ -170,7 +173,7 @@ public sealed class RecordCodecTests
         object[] values =
         [
             "n1", "10.0.0.1", 7400, 7401, 7402, "z", 16, "gpu", true, true, 7, "a=1,b=", 3, 0x0203, 4, 25, true, true,
-            new LinkReport { IsCutOff = true }, true, "news", 5,
+            new LinkReport { IsCutOff = true }, true, 5, "news",
         ];
         var buffer = new ArrayBufferWriter<byte>();
         var writer = new MessagePackWriter(buffer);

@@ -13,7 +13,9 @@ internal sealed class LocalMember
 
     public LocalMember(MembershipSetup setup)
     {
-        _record = new MemberRecord(setup.Id, setup.Epoch, 0, MemberState.Alive, setup.Meta);
+        var stoppedEpochs = setup.Known.Where(known => known.Id == setup.Id && known.Meta.IsDraining).Select(static known => known.Epoch)
+            .Concat(setup.StoppedEpochs.Of(setup.Id));
+        _record = new MemberRecord(setup.Id, setup.Epoch, 0, MemberState.Alive, setup.Meta.WithStops(setup.Epoch, stoppedEpochs));
         Bytes = _record.Bytes;
     }
 
@@ -47,6 +49,8 @@ internal sealed class LocalMember
         var epoch = reported.Epoch + 1;
         outbox.Add(new PersistEpoch(epoch));
         outbox.Notify(new EpochAdopted(epoch));
-        return _record with { Epoch = epoch, Incarnation = 0 };
+
+        // The stops are counted back from the epoch, and this node doesn't know how the epochs that it skips have ended.
+        return _record with { Epoch = epoch, Incarnation = 0, Meta = _record.Meta with { GracefulStops = 0 } };
     }
 }

@@ -85,6 +85,12 @@ internal sealed record MemberMeta(string Name, string Host, int GrpcPort, int Ht
     /// <summary>True from the member's start until it has settled. Meanwhile, the members that have settled own its limits.</summary>
     internal bool IsStarting { get; init; }
 
+    /// <summary>
+    /// Which of the member's last eight processes shut down gracefully, with the previous one in the lowest bit. It tells the nodes that
+    /// were down at the time.
+    /// </summary>
+    internal byte GracefulStops { get; init; }
+
     /// <summary>Additional fields from a member that runs a later release.</summary>
     internal UnknownFields Unknown { get; init; }
 
@@ -95,11 +101,19 @@ internal sealed record MemberMeta(string Name, string Host, int GrpcPort, int Ht
     public int BytesAtMost => RecordCodec.EncodeMeta(this with { IsDraining = true, IsLeaving = true, StateSince = ulong.MaxValue }).Length;
 
     /// <summary>Returns this metadata with <see cref="IsStarting"/> set, if the member's level has that field and there is room.</summary>
-    internal MemberMeta AsStarting()
-    {
-        var meta = this with { IsStarting = true };
-        return Level >= ClusterVersion.V7 && meta.BytesAtMost <= BytesMax ? meta : this;
-    }
+    internal MemberMeta AsStarting() => IfAllowed(this with { IsStarting = true });
+
+    /// <summary>Returns this metadata with <see cref="GracefulStops"/>, if the member's level has that field and there is room.</summary>
+    internal MemberMeta WithStops(ulong epoch, IEnumerable<ulong> stoppedEpochs) =>
+        IfAllowed(this with { GracefulStops = (byte)stoppedEpochs.Distinct().Sum(stopped => StopBit(epoch, stopped)) });
+
+    /// <summary>Returns true if this metadata of <paramref name="epoch"/> says that the earlier epoch ended gracefully.</summary>
+    internal bool ReportsStop(ulong epoch, ulong earlier) => (GracefulStops & StopBit(epoch, earlier)) != 0;
+
+    private static int StopBit(ulong epoch, ulong earlier) =>
+        earlier < epoch && epoch - earlier <= KnownMembers.StoppedEpochsMax ? 1 << (int)(epoch - earlier - 1) : 0;
+
+    private MemberMeta IfAllowed(MemberMeta meta) => Level >= ClusterVersion.V7 && meta.BytesAtMost <= BytesMax ? meta : this;
 
     /// <summary>Returns this metadata with as much of the report as fits in <see cref="BytesMax"/>.</summary>
     internal MemberMeta WithLinks(LinkReport report)

@@ -27,9 +27,10 @@ internal readonly record struct RecordView(NodeId Id, Standing Standing, ReadOnl
 /// A record is the MessagePack array <c>[id, epoch, incarnation, state, metadata]</c>. An update about a suspect can have <c>[reporter,
 /// …]</c> as a sixth field.
 /// <para>The metadata is a byte string that contains <c>[name, host, grpcPort, httpPort, udpPort, zone, slots, capabilities, draining,
-/// leaving, stateSince, tags, weight, versions, level, centreShare, ephemeral, holdsLevel, links, starting, …]</c>. The last thirteen may
-/// be missing, and a reader forwards further fields that it doesn't know. Wrapping the array in a byte string keeps untrusted nesting off
-/// the reader's stack. In a gossiped update, empty metadata stands for what the reader already knows for that epoch and incarnation.</para>
+/// leaving, stateSince, tags, weight, versions, level, centreShare, ephemeral, holdsLevel, links, starting, gracefulStops, …]</c>. The
+/// last fourteen may be missing, and a reader forwards further fields that it doesn't know. Wrapping the array in a byte string keeps
+/// untrusted nesting off the reader's stack. In a gossiped update, empty metadata stands for what the reader already knows for that epoch
+/// and incarnation.</para>
 /// </remarks>
 internal static class RecordCodec
 {
@@ -52,7 +53,8 @@ internal static class RecordCodec
     private const int FieldsThroughEphemeral = 17;
     private const int FieldsThroughHoldsLevel = 18;
     private const int FieldsThroughLinks = 19;
-    private const int MetaFields = 20;
+    private const int FieldsThroughStarting = 20;
+    private const int MetaFields = 21;
 
     /// <summary>
     /// Encodes a record. Its metadata takes up the end of the result, from <paramref name="metaOffset"/> on.
@@ -125,7 +127,8 @@ internal static class RecordCodec
         if (fields >= FieldsThroughEphemeral) writer.Write(meta.IsEphemeral);
         if (fields >= FieldsThroughHoldsLevel) writer.Write(meta.HoldsLevel);
         if (fields >= FieldsThroughLinks) meta.Links.Write(ref writer);
-        if (fields >= MetaFields) writer.Write(meta.IsStarting);
+        if (fields >= FieldsThroughStarting) writer.Write(meta.IsStarting);
+        if (fields >= MetaFields) writer.Write(meta.GracefulStops);
         if (meta.Unknown.Count > 0) writer.WriteRaw(Convert.FromBase64String(meta.Unknown.Base64));
         writer.Flush();
         return buffer.WrittenSpan.ToArray();
@@ -135,7 +138,8 @@ internal static class RecordCodec
     // `PacketVersions.Unsaid` is the default for a node that announces no versions. `CentreShare` is the percentage of buckets that the
     // node asks to plan as an optional central scheduler.
     private static int CountFields(MemberMeta meta) =>
-        meta.IsStarting || meta.Unknown.Count > 0 ? MetaFields
+        meta.GracefulStops != 0 || meta.Unknown.Count > 0 ? MetaFields
+        : meta.IsStarting ? FieldsThroughStarting
         : meta.Links != LinkReport.None ? FieldsThroughLinks
         : meta.HoldsLevel ? FieldsThroughHoldsLevel
         : meta.IsEphemeral ? FieldsThroughEphemeral
@@ -209,7 +213,8 @@ internal static class RecordCodec
         if (fields >= FieldsThroughEphemeral) meta = meta with { IsEphemeral = reader.ReadBoolean() };
         if (fields >= FieldsThroughHoldsLevel) meta = meta with { HoldsLevel = reader.ReadBoolean() };
         if (fields >= FieldsThroughLinks) meta = meta with { Links = LinkReport.Read(ref reader) };
-        if (fields >= MetaFields) meta = meta with { IsStarting = reader.ReadBoolean() };
+        if (fields >= FieldsThroughStarting) meta = meta with { IsStarting = reader.ReadBoolean() };
+        if (fields >= MetaFields) meta = meta with { GracefulStops = reader.ReadByte() };
         return fields > MetaFields ? meta with { Unknown = ReadUnknownFields(ref reader, fields - MetaFields) } : meta;
     }
 

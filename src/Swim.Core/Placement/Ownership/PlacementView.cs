@@ -241,6 +241,12 @@ internal sealed class PlacementView
     }
 
     /// <summary>
+    /// Returns true if the member says that its process with that earlier epoch shut down gracefully. Unlike <see cref="WasStopped"/>, this
+    /// doesn't imply that this node saw the shutdown.
+    /// </summary>
+    internal bool ReportsStop(NodeId node, ulong epoch) => Find(node) is { } member && member.Meta.ReportsStop(member.Epoch, epoch);
+
+    /// <summary>
     /// Returns true if the member is dead and another member now runs at its address, as after a restart with an empty data directory.
     /// </summary>
     internal bool IsReplaced(NodeId node) => Find(node) is { State: MemberState.Dead, Meta: var dead }

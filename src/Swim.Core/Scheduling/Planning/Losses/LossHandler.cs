@@ -31,8 +31,9 @@ internal sealed class LossHandler(
         if (claim.Ballot is not null && (isUndispatched || hasEnded)) majority.RecordEnded(attempt);
         var neverStarted = isUndispatched
             || (status.State == TaskState.Claimed && turn.Now.WallMs - status.Timestamp.PhysicalMs < NotStartedMs);
-        var (code, message) = turn.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch)
-            ? (LossPolicy.Stopped, "The executor was stopped.")
+        var wasStopped = turn.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch)
+            || turn.Placement.ReportsStop(claim.Executor, claim.ExecutorEpoch);
+        var (code, message) = wasStopped ? (LossPolicy.Stopped, "The executor was stopped.")
             : claims.IsFromBeforeRestore(claim) ? (LossPolicy.Stopped, "The executor was a member of the cluster before the restore.")
             : neverStarted ? (LossPolicy.NotStarted, "The executor was taken for lost before it can have begun.")
             : ("LOST", "The executor was lost.");
