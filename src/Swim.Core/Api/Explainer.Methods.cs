@@ -77,7 +77,7 @@ internal sealed partial class Explainer
             _ when step.DeliveryError is { } error =>
                 (TaskState.RetryWait, WaitReason.Retry,
                     $"Swim keeps retrying its delivery. The last error was {error.Code}: {error.Message}"),
-            { Stage: DeliveryStage.Addressed } =>
+            { Stage: DeliveryStage.Addressed } when record.Run != default =>
                 (TaskState.Running, WaitReason.Event, $"It waits for its recipient. More: swim explain {record.Run}"),
             _ => (TaskState.Pending, WaitReason.Nothing, "It is being sent, after any earlier messages to the same recipient."),
         };

@@ -165,8 +165,11 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
             answer = answer with { Commands = [.. answer.Commands.SkipLast(2), new DecisionCommand(CommandKind.Cancelled)] };
         var validator = new DecisionValidator(store, _definitions, root, request, answer);
         if (validator.Validate() is { } failure) return failure;
-        var body = validator.Stored.Encode();
-        if ((CheckCapacity(root, validator.Stored, body.Length) ?? CheckCapacityToContinue(root, answer)) is { } memoryFailure)
+        var stored = validator.Stored;
+        if (stored.MessagePrefix != 0 && store.System.Level.IsActive(ClusterVersion.V7))
+            stored = stored with { AheadMs = root.Method!.Journal.AheadMs };
+        var body = stored.Encode();
+        if ((CheckCapacity(root, stored, body.Length) ?? CheckCapacityToContinue(root, answer)) is { } memoryFailure)
             return memoryFailure;
         if (answer.Commands is [.., { EndsRun: true }]) leadership.FinalEntryId = request.Id;
         proposer.Append(leadership, request.Id, writes.WriteChunks(root.Id, body));

@@ -25,13 +25,33 @@ internal enum DeliveryStage : byte
 /// <param name="Run">The recipient's run at which every further try must start, or zero if the message was never addressed.</param>
 internal sealed record DeliveryRecord(DeliveryStage Stage, WorkflowId Run)
 {
-    private const int Fields = 4;
+    private static readonly WireForm<DeliveryRecord> Form = new WireForm<DeliveryRecord>(
+            4,
+            static (ref to, record) =>
+            {
+                to.Write((byte)record.Stage);
+                to.WriteId(record.Run);
+                to.WriteOptional(record.Outcome, RequestReply.Write);
+                to.Write(record.Generation);
+            },
+            static (ref from) => new DeliveryRecord(from.ReadOneOf(DeliveryStage.Addressed, DeliveryStage.Finished), from.ReadId())
+            {
+                Outcome = from.ReadOptional(RequestReply.Read),
+                Generation = from.ReadIndex(),
+            })
+        .Then(
+            static record => record.Call != default,
+            static (ref to, record) => record.Call.Write(ref to),
+            static (ref from, record) => record with { Call = CallId.Read(ref from) });
 
     /// <summary>The step's result or error. It is set only in the stage <c>Finished</c>.</summary>
     public RequestReply? Outcome { get; init; }
 
     /// <summary>The generation of the sending run. After a manual retry, a message that has failed is tried again.</summary>
     public int Generation { get; init; }
+
+    /// <summary>The call ID that every further try of the submission must use, or zero while the one from the journal applies.</summary>
+    public CallId Call { get; init; }
 
     public static Subkey KeyOf(ulong stepKey, Term term) => new(stepKey, (ulong)term.Round, term.Planner.Value);
 
@@ -40,23 +60,10 @@ internal sealed record DeliveryRecord(DeliveryStage Stage, WorkflowId Run)
 
     public static DeliveryRecord Of(Cell cell) => CellPayloads.Read(cell, Read);
 
-    public static DeliveryRecord Read(ref MessagePackReader reader) => reader.ReadFields(
-        Fields,
-        static (ref from) => new DeliveryRecord(from.ReadOneOf(DeliveryStage.Addressed, DeliveryStage.Finished), from.ReadId())
-        {
-            Outcome = from.ReadOptional(RequestReply.Read),
-            Generation = from.ReadIndex(),
-        });
+    public static DeliveryRecord Read(ref MessagePackReader reader) => Form.Read(ref reader);
 
     /// <summary>Returns the outcome that counts in this generation of the sending run, or null.</summary>
     public RequestReply? OutcomeIn(int generation) => Outcome is { Code.Length: > 0 } && Generation < generation ? null : Outcome;
 
-    public byte[] Encode() => CellPayloads.Write((ref writer) =>
-    {
-        writer.WriteArrayHeader(Fields);
-        writer.Write((byte)Stage);
-        writer.WriteId(Run);
-        writer.WriteOptional(Outcome, RequestReply.Write);
-        writer.Write(Generation);
-    });
+    public byte[] Encode() => CellPayloads.Write((ref writer) => Form.Write(ref writer, this));
 }

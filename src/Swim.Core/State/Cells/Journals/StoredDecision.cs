@@ -20,6 +20,12 @@ internal sealed record StoredDecision(Decision Decision, IReadOnlyList<byte[]> D
     public ulong MessagePrefix { get; init; }
 
     /// <summary>
+    /// For a decision that sends messages, how far the run's time was ahead of the wall clock when it was made. It is stored because
+    /// restamping changes the journal's value, and differently on each owner.
+    /// </summary>
+    public long AheadMs { get; init; }
+
+    /// <summary>
     /// Reads an entry's decision. A malformed body, which no planner can have written, counts as a decision that does nothing.
     /// </summary>
     public static StoredDecision Of(WorkflowCells root, JournalEntry entry)
@@ -30,7 +36,8 @@ internal sealed record StoredDecision(Decision Decision, IReadOnlyList<byte[]> D
             var fields = reader.ReadArrayHeader();
             CellPayloads.Expect(fields >= Fields);
             var stored = new StoredDecision(Decision.Read(ref reader), reader.ReadList(static (ref item) => item.ReadBinary()));
-            return fields > Fields ? stored with { MessagePrefix = reader.ReadUInt64() } : stored;
+            if (fields > Fields) stored = stored with { MessagePrefix = reader.ReadUInt64() };
+            return fields > Fields + 1 ? stored with { AheadMs = reader.ReadCount() } : stored;
         }
         catch (Exception exception) when (Malformed.IsParseError(exception))
         {
@@ -40,9 +47,11 @@ internal sealed record StoredDecision(Decision Decision, IReadOnlyList<byte[]> D
 
     public byte[] Encode() => CellPayloads.Write((ref writer) =>
     {
-        writer.WriteArrayHeader(MessagePrefix == 0 ? Fields : Fields + 1);
+        var fields = AheadMs != 0 ? Fields + 2 : MessagePrefix != 0 ? Fields + 1 : Fields;
+        writer.WriteArrayHeader(fields);
         Decision.Write(ref writer, Decision);
         writer.WriteList(Documents, static (ref to, document) => to.Write(document));
-        if (MessagePrefix != 0) writer.Write(MessagePrefix);
+        if (fields > Fields) writer.Write(MessagePrefix);
+        if (fields > Fields + 1) writer.Write(AheadMs);
     });
 }

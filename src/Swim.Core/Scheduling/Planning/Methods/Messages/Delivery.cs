@@ -1,6 +1,7 @@
 using System.Text;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Scheduling;
@@ -16,6 +17,9 @@ internal enum DeliveryAction
 
     /// <summary>Store the recipient's run, and wait until a quorum has it. Only then may the signal be sent.</summary>
     Address,
+
+    /// <summary>Store the submission's new call ID, and wait until a quorum has it. Only then may the submission be sent again.</summary>
+    Reissue,
 
     /// <summary>Store the run that the recipient has continued as, and send the signal there.</summary>
     Follow,
@@ -48,8 +52,8 @@ internal sealed class Delivery
 
     private readonly OutgoingMessage _message;
     private readonly SignalCommand? _signal;
-    private readonly SubmitCommand? _submission;
     private readonly string _name;
+    private SubmitCommand? _submission;
     private bool _mayHaveArrived;
 
     /// <param name="namespace">The namespace of the sender and the recipient.</param>
@@ -74,17 +78,30 @@ internal sealed class Delivery
     /// <summary>The step's result or error, once the action is <c>Finish</c>.</summary>
     public RequestReply? Outcome { get; private set; }
 
+    /// <summary>
+    /// The call ID to use if the submission's own is rejected as being in the future. It is earlier only if the decision was restamped.
+    /// </summary>
+    public CallId CorrectedCall { get; init; }
+
+    /// <summary>The call ID that has replaced the one from the journal, or zero.</summary>
+    public CallId ReissuedCall { get; private set; }
+
     public bool IsRequest => _message.IsRequest;
 
     private BucketCommand FirstCommand => _signal is null ? _submission!
         : _message.Recipient is { } id ? Inspect(id)
         : new FindCommand(Namespace, _message.Key);
 
-    /// <summary>Continues at the run to which an earlier planner may have sent the signal.</summary>
-    public void Resume(WorkflowId run)
+    /// <summary>
+    /// Continues with the call ID or at the run that an earlier planner may have used. Returns false if the record has neither.
+    /// </summary>
+    public bool TryResume(DeliveryRecord record)
     {
+        if (record.Call != default) Reissue(record.Call);
+        if (_signal is null || record.Run == default) return record.Call != default;
         _mayHaveArrived = true;
-        SendTo(run, DeliveryAction.Address);
+        SendTo(record.Run, DeliveryAction.Address);
+        return true;
     }
 
     /// <summary>Fails a request whose deadline has passed, and returns true, provided that it can't have been sent.</summary>
@@ -103,7 +120,8 @@ internal sealed class Delivery
         (SubmitCommand, Submitted submitted) => submitted.Existing && _signal is not null
             ? Continue(Inspect(submitted.Id))
             : OnRecipientFound(submitted.Id),
-        (SubmitCommand { Options.IsReusable: true } submit, Refused { Call: { } call }) => Continue(WithCall(submit, call)),
+        (SubmitCommand { Options.Call.UnixUs: > 0 }, Refused { Call: { } call }) => Reissue(call),
+        (SubmitCommand { Options.Call: var call }, Refused { Code: "CALL_AHEAD" }) when CorrectedCall < call => Reissue(CorrectedCall),
         (SubmitCommand { Options: not { IsReusable: true } }, Refused { Code: "KEY_TAKEN", Holder: { } holder }) =>
             Continue(Inspect(holder)),
         (GetCommand, Shown shown) => OnInspected(shown.View),
@@ -115,11 +133,15 @@ internal sealed class Delivery
         _ => OnRejected(reply),
     };
 
-    private static SubmitCommand WithCall(SubmitCommand submit, CallId call)
+    // The ID of a job with a reusable key depends on its call ID, so two planners with different ones would store two jobs.
+    private DeliveryAction Reissue(CallId call)
     {
+        var submit = _submission!;
         var options = submit.Options! with { Call = call };
         var id = WorkflowId.FromKey(submit.Namespace, submit.Key, submit.Definition.Span, submit.Input.Span);
-        return submit with { Options = options, Id = options.AdjustId(id) };
+        Command = _submission = submit with { Options = options, Id = options.AdjustId(id) };
+        ReissuedCall = call;
+        return DeliveryAction.Reissue;
     }
 
     private GetCommand Inspect(WorkflowId id) => new(Namespace, id, TimeSpan.Zero) { Page = (0, 1) };

@@ -36,7 +36,8 @@ internal static class MessageCommands
     /// <param name="step">The message's step.</param>
     /// <param name="stored">The decision that opened the step.</param>
     /// <param name="name">The name of the workflow to start.</param>
-    public static SubmitCommand? SubmissionOf(WorkflowCells run, Step step, StoredDecision stored, string name)
+    /// <param name="call">The call ID, which is used if the message has a key.</param>
+    public static SubmitCommand? SubmissionOf(WorkflowCells run, Step step, StoredDecision stored, string name, CallId call)
     {
         var send = stored.Decision.Commands[step.CommandIndex];
         if (send.Outgoing is not { StartsWorkflow: true } message) return null;
@@ -49,7 +50,7 @@ internal static class MessageCommands
         var hasCall = message is { Options.IsReusable: true } or { HasSignal: false, Key.Length: > 0 };
         var options = (message.Options ?? new SubmissionOptions()) with
         {
-            Call = hasCall ? CallIdOf(run, step, stored.Decision.TimeMs) : default,
+            Call = hasCall ? call : default,
             Headers = StepHeaders.OfMessage(run, step, message.Options?.Headers ?? default),
             FailureHandler = failureHandler == name ? "" : failureHandler,
         };
@@ -73,9 +74,10 @@ internal static class MessageCommands
     private static string IdOf(StoredDecision stored, Step step) =>
         string.Create(CultureInfo.InvariantCulture, $"{stored.MessagePrefix:x16}{step.Key:x16}");
 
-    private static CallId CallIdOf(WorkflowCells run, Step step, long decidedMs)
+    /// <summary>Returns the call ID of a step whose decision had a time <paramref name="aheadMs"/> ahead of the wall clock.</summary>
+    public static CallId CallIdOf(WorkflowCells run, Step step, StoredDecision stored, long aheadMs)
     {
-        var wallMs = Math.Max(0, decidedMs - run.Method!.Journal.AheadMs);
+        var wallMs = Math.Max(0, stored.Decision.TimeMs - aheadMs);
         var order = ((ulong)run.RunNumber << RunShift) | ((ulong)step.Number << StepShift) | (step.Key >> (64 - StepShift));
 
         // The last microsecond is used, because the decision may have reacted to a client's call in the same millisecond.

@@ -11,7 +11,8 @@ namespace Swim.Core.Scheduling;
 /// with the commands that a client would use, so a message needs no worker and no slot. Design: docs/internals/entities.md.
 /// </summary>
 /// <remarks>
-/// A signal or a request goes through these steps. A submission needs only the first and the last.
+/// A signal or a request goes through these steps. A submission needs only the first and the last, unless its call ID is rejected.
+/// It then stores the new ID in the second step.
 /// <list type="number">
 /// <item><c>Delivery</c> finds the recipient's newest run, and starts the recipient if the message allows that.</item>
 /// <item><c>Address</c> stores that run in a <c>DeliveryRecord</c>, and waits until a quorum of the sender's owners has the record.</item>
@@ -51,6 +52,8 @@ internal sealed class MessageCourier(
 
     /// <summary>True while a command is in progress that doesn't merely wait for the reply to a stored request.</summary>
     public bool IsSending => _inFlight > _longPolls;
+
+    private bool StoresCalls => store.System.Level.IsActive(ClusterVersion.V7);
 
     /// <summary>Processes the replies and starts the messages that are due, as far as the turn's budget allows.</summary>
     public void Advance(WorkflowCells run, CallTracker calls)
@@ -131,20 +134,19 @@ internal sealed class MessageCourier(
 
         var message = decision.Decision.Commands[step.CommandIndex].Outgoing!;
         var name = message.StartsWorkflow ? store.ParseDefinition(message.Definition.ToArray())?.Name ?? "" : "";
-        var submit = MessageCommands.SubmissionOf(run, step, decision, name);
+        var aheadMs = run.Method!.Journal.AheadMs;
+        var call = MessageCommands.CallIdOf(run, step, decision, StoresCalls ? decision.AheadMs : aheadMs);
+        var submit = MessageCommands.SubmissionOf(run, step, decision, name, call);
 
         // The recipient of a signal, such as an entity, may serve many senders, so it doesn't take the labels of the first.
         if (submit is not null && !message.HasSignal && writes.PassesLabels)
             submit = submit with { Options = InheritedLabels.AddTo(submit.Options, run) };
-        var delivery = new Delivery(run.Submission!.Namespace, message, MessageCommands.SignalOf(run, step, decision), submit, name);
-        var pending = queue.Start(step.Number, delivery);
-        if (message.HasSignal && DeliveryRecord.FindCell(run, step.Key) is { } cell && DeliveryRecord.Of(cell).Run is var addressed
-            && addressed != default)
+        var delivery = new Delivery(run.Submission!.Namespace, message, MessageCommands.SignalOf(run, step, decision), submit, name)
         {
-            delivery.Resume(addressed);
-            pending.IsUnconfirmed = true;
-        }
-
+            CorrectedCall = MessageCommands.CallIdOf(run, step, decision, aheadMs),
+        };
+        var pending = queue.Start(step.Number, delivery);
+        if (DeliveryRecord.FindCell(run, step.Key) is { } cell) pending.IsUnconfirmed = delivery.TryResume(DeliveryRecord.Of(cell));
         Continue(new Sender(run, calls, queue, pending));
     }
 
@@ -169,7 +171,7 @@ internal sealed class MessageCourier(
         }
 
         if (reply is not null) (message.Failures, message.FailingSinceTicks, step.DeliveryError) = (0, null, null);
-        message.IsUnconfirmed |= action == DeliveryAction.Address;
+        message.IsUnconfirmed |= action == DeliveryAction.Address || (action == DeliveryAction.Reissue && StoresCalls);
         message.IsStored |= action == DeliveryAction.AwaitReply;
         if (message.IsStored) queue.ReleaseLane(step);
         if (action == DeliveryAction.Follow) Write(sender, DeliveryStage.Addressed);
@@ -265,7 +267,12 @@ internal sealed class MessageCourier(
     private void Write(Sender sender, DeliveryStage stage)
     {
         var (run, delivery) = (sender.Run, sender.Message.Delivery);
-        var record = new DeliveryRecord(stage, delivery.Run) { Outcome = delivery.Outcome, Generation = run.Method!.Journal.Generation };
+        var record = new DeliveryRecord(stage, delivery.Run)
+        {
+            Outcome = delivery.Outcome,
+            Generation = run.Method!.Journal.Generation,
+            Call = StoresCalls ? delivery.ReissuedCall : default,
+        };
         writes.Write(new CellKey(run.Id, CellKind.Delivery, DeliveryRecord.KeyOf(sender.Step.Key, sender.Queue.Term)), record.Encode());
     }
 
