@@ -277,6 +277,10 @@ internal sealed class SubmissionServer(
     private Refused? ValidateParent(SubmitCommand submit, WorkflowId parent)
     {
         var get = new GetCommand(submit.Namespace, parent, TimeSpan.Zero);
+
+        // The continuation could reach a planner that has a cancelled job with the parent's ID, before the parent's call does.
+        if (finder.Find(get) is { AwaitsKey: true, Phase: WorkflowPhase.Active, UnconfirmedCall: not null })
+            return MinorityAnswers.ContinuationUnconfirmed;
         if (finder.Find(get) is not null || finder.FindTombstone(parent) is not null) return null;
         var notFound = finder.RejectUnknown(get);
         return notFound.Reason != RefusalReason.NotFound ? notFound : new Refused(

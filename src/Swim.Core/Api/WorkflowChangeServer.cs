@@ -19,6 +19,7 @@ internal sealed class WorkflowChangeServer(
 {
     public Reply? Cancel(CommandOrigin caller, CancelCommand cancel)
     {
+        if (finder.RedirectToCopy(cancel) is { } redirect) return redirect;
         if (finder.Find(cancel) is not { } cells) return finder.RejectUnknown(cancel);
         if (cells.IsUndo)
             return new Refused(RefusalReason.FailedPrecondition, "IS_CHILD", $"An undo is ended only by 'swim waive {cells.RootId} TASK'.");

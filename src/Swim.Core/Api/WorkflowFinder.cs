@@ -59,10 +59,18 @@ internal sealed class WorkflowFinder(TurnContext turn, CellStore store)
     {
         var run = Find(read);
         if (run is null && (FindTombstone(read.Id) is null || !turn.Placement.Acts(read.Bucket))) return null;
+        if (RedirectToCopy(read) is { } toCopy) return toCopy;
         if (FollowedChains.PointerOf(store, read.Id) is { } pointer)
             return RunRedirector.RedirectTo(FollowedChains.Resolve(store, pointer));
         return run is not null && FollowedChains.MayHaveContinued(store, run) ? Incomplete : null;
     }
+
+    /// <summary>Returns a redirect if a minority has answered a call with this ID, and another job runs for that call.</summary>
+    public Refused? RedirectToCopy(WorkflowCommand command) =>
+        Find(command) is null && FindTombstone(command.Id) is null ? null
+        : UnconfirmedCalls.FindJob(store, command.Id) is { } copy ? RunRedirector.RedirectTo(copy)
+        : UnconfirmedCalls.IsPending(store, command.Id) ? Incomplete
+        : null;
 
     /// <summary>Serves a read that needs only the workflow's cells.</summary>
     public Reply ServeRead<T>(T command, Func<WorkflowCells, T, Reply> read)

@@ -36,6 +36,7 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
         Store.Resources.QuarantinedRoots.UnionWith(settings.Offenders);
         Store.WorkflowOpened = OnOpened;
         Store.Merging = DisplacedEnds.BeforeMerge;
+        Replicator.Intake.TrySave = Commands.UnconfirmedCalls.TrySave;
     }
 
     public TurnContext Turn { get; }

@@ -15,6 +15,9 @@ internal readonly record struct WorkflowId(ulong Place, ulong Content) : ICompar
     [ThreadStatic]
     private static IncrementalHash? _hash;
 
+    /// <summary>The ID under which a proposal is stored again if a deleted job turns out to have its ID. It is its own inverse.</summary>
+    public WorkflowId Spare => this with { Content = ~Content };
+
     /// <summary>Creates the ID of a submission without a key, using <paramref name="random"/> as its placement hash.</summary>
     public static WorkflowId FromRandom(ulong random, ReadOnlySpan<byte> definition, ReadOnlySpan<byte> input) =>
         new(random, ContentOf(definition, input));

@@ -152,6 +152,73 @@ public sealed class FreedKeyTests
         if (isLater) Assert.Equal(FindJob(), Ask<Submitted>(call).Id);
     }
 
+    [Theory]
+    [InlineData(false, true, 1)]
+    [InlineData(false, true, 2)]
+    [InlineData(true, true, 1)]
+    [InlineData(true, true, 2)]
+    [InlineData(true, true, 3)]
+    [InlineData(true, false, 1)]
+    public void The_id_of_a_cancelled_job_leads_to_the_copy_that_runs_for_a_later_call(bool isDeleted, bool isDirect, int cutRank)
+    {
+        RaiseLevel();
+        var (minority, majority) = (Owners[cutRank - 1], Owners[cutRank % 3]);
+        _cluster.Cut(minority);
+        _cluster.RunFor(30_000);
+        var id = Ask<Submitted>(Call(new SubmissionOptions()), majority).Id;
+        var after = new SubmissionOptions { After = id };
+        var earlier = Ask<Submitted>(Call(after, "earlier"), majority).Id;
+        Ask<CancelAccepted>(new CancelCommand("default", id), majority);
+        if (isDeleted) Ask<Operated>(new DeleteCommand("default", id), majority);
+        var call = Call(new SubmissionOptions()) with { IsNewCall = isDirect };
+        Assert.Equal(id, Ask<Submitted>(call, minority).Id);
+        Assert.Equal("NO_QUORUM", Ask<Refused>(Call(after, ""), minority).Code);
+
+        Heal();
+
+        var copy = FindJob();
+        Assert.Equal(WorkflowState.Running, StateOf(copy));
+        Assert.Equal(copy, Ask<Submitted>(call).Id);
+        Assert.Empty(_cluster.Notices.OfType<UnfinishedWorkflowDeleted>());
+        Assert.Equal(copy, Ask<Refused>(new GetCommand("default", id, TimeSpan.FromSeconds(1)) { FollowsChain = true }).Successor);
+        Assert.Equal(copy, Ask<Refused>(new CancelCommand("default", id)).Successor);
+        var later = Submit(after, "later").Id;
+        Assert.Equal(copy, _cluster.Replicas[new NodeId(1)].Find(later)!.AwaitedParent!.Id);
+        Assert.Equal(WorkflowState.Cancelled, StateOf(earlier));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_call_in_a_minority_does_not_outlive_a_deletion_if_the_job_has_run_or_its_key_was_cancelled_later(bool hasRun)
+    {
+        CutFirstNode();
+        var tasks = hasRun ? "{id: a, echo(1)}" : "{id: w, wait_for: {delay: 1h}}";
+        var id = Ask<Submitted>(CallWith(tasks, new SubmissionOptions(), Key), 2).Id;
+        Ask<Submitted>(CallWith(tasks, new SubmissionOptions(), Key));
+        if (!hasRun) Ask<Operated>(new CancelKeyCommand("default", Key, NewCall()) { IsNewCall = true }, 2);
+        Ask<Operated>(new DeleteCommand("default", id), 2);
+
+        Heal();
+
+        Assert.Equal("COLLECTED", Ask<Refused>(new FindCommand("default", Key)).Code);
+        Assert.Equal("COLLECTED", Ask<Refused>(new GetCommand("default", id, TimeSpan.Zero) { FollowsChain = true }).Code);
+    }
+
+    [Fact]
+    public void A_call_in_a_minority_leads_to_the_job_that_has_renewed_its_deleted_key()
+    {
+        CutFirstNode();
+        var id = Ask<Submitted>(Call(new SubmissionOptions()), 2).Id;
+        Ask<CancelAccepted>(new CancelCommand("default", id), 2);
+        Ask<Operated>(new DeleteCommand("default", id), 2);
+        var renewed = Ask<Submitted>(Call(new SubmissionOptions()), 2).Id;
+        Submit(new SubmissionOptions());
+
+        Heal();
+
+        Assert.Equal(renewed, FindJob());
+        Assert.Equal(renewed, Ask<Refused>(new GetCommand("default", id, TimeSpan.Zero) { FollowsChain = true }).Successor);
+    }
+
     [Fact]
     public void A_call_that_both_sides_have_received_stays_cancelled()
     {

@@ -58,9 +58,11 @@ internal sealed class KeyRenewer(TurnContext turn, CellStore store, KeyHistory h
     /// <summary>Returns true if a cancellation or a renewal that affects the submission has arrived since it was served.</summary>
     public bool IsOutdated(SubmitCommand served) => JobKeyServer.HasPlainUserKey(served) && !ReferenceEquals(Resolve(served), served);
 
-    /// <summary>Returns the submission with which a call renews its key, or null if it doesn't, or has already done so.</summary>
-    public SubmitCommand? FindRenewal(SubmitCommand submit) =>
-        ResolveJob(submit) is { Options.Policy: KeyPolicy.Renewed } renewal && HolderAt(submit, renewal.Id.Place) is null ? renewal : null;
+    /// <summary>
+    /// Returns the renewal that a call makes or repeats, and the job that it has already stored, if any. Returns null if there is none.
+    /// </summary>
+    public (SubmitCommand Call, WorkflowId? Job)? FindRenewal(SubmitCommand submit) =>
+        ResolveJob(submit) is { Options.Policy: KeyPolicy.Renewed } renewal ? (renewal, HolderAt(submit, renewal.Id.Place)) : null;
 
     /// <summary>Returns true if the job was cancelled before this call was made.</summary>
     public bool Renews(SubmitCommand submit, WorkflowId job) => CancellationOf(submit, job) is { } cancellation
@@ -149,8 +151,8 @@ internal sealed class KeyRenewer(TurnContext turn, CellStore store, KeyHistory h
         return AsCall(submit, call with { UnixUs = Math.Max(call.UnixUs, previous.UnixUs + 1) });
     }
 
-    // Returns false for the call that stored the job. A call that is neither new nor has an ID may be a repetition of it.
-    private bool MayBeLaterCall(SubmitCommand submit, WorkflowId job)
+    /// <summary>Returns false for the call that stored the job. A call that is neither new nor has an ID may be a repetition.</summary>
+    public bool MayBeLaterCall(SubmitCommand submit, WorkflowId job)
     {
         if (!store.System.Level.IsActive(ClusterVersion.V7)) return false;
         var (call, stored) = (submit.Options?.Call ?? default, store.Find(job)?.Submission?.Options);

@@ -30,10 +30,11 @@ internal static class MinorityAnswers
             + "Repeat the call on another node, or later.",
     };
 
-    /// <summary>The reply to a continuation whose key can't be confirmed. A cancellation by key would not find it here.</summary>
+    /// <summary>The reply to a continuation if its key, or that of its parent, can't be confirmed.</summary>
     public static readonly Refused ContinuationUnconfirmed = SkipUnconfirmed with
     {
-        Message = "This node reaches too few members to confirm the key of a continuation. Repeat the call on another node, or later.",
+        Message = "This node reaches too few members to confirm the key of a continuation or of its parent. "
+            + "Repeat the call on another node, or later.",
     };
 
     extension(TurnContext turn)

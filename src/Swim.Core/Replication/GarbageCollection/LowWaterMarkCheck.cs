@@ -29,6 +29,9 @@ internal sealed class LowWaterMarkCheck(TurnContext turn, CellStore store, Predi
     /// <summary>True if the latest frame had cells that were left out and must not be marked as seen.</summary>
     public bool HasRejectedCells { get; private set; }
 
+    /// <summary>Called before a tombstone deletes a top-level workflow. Returns true if the workflow's work isn't lost.</summary>
+    public Func<WorkflowCells, TombstoneValue, bool>? TrySave { get; set; }
+
     /// <summary>Returns the part of a frame that may be merged. The frame's cells must be validated and ordered by key.</summary>
     /// <remarks>
     /// <paramref name="senderContext"/> is the sender's context. It is passed separately, because it is needed even when it must not be
@@ -133,7 +136,8 @@ internal sealed class LowWaterMarkCheck(TurnContext turn, CellStore store, Predi
         {
             if (cell.Key.Kind != CellKind.Tombstone || ScheduleVersions.IsSchedule(cell.Key.Workflow)) continue;
             if (bucket.Find(cell.Key.Workflow) is not { Submission: not null, Lineage: null } stored) continue;
-            if (stored.Created != CellPayloads.Tombstone(cell).Created && stored.IsOpen)
+            var tombstone = CellPayloads.Tombstone(cell);
+            if (TrySave?.Invoke(stored, tombstone) != true && stored.Created != tombstone.Created && stored.IsOpen)
                 turn.Outbox.Notify(new UnfinishedWorkflowDeleted(stored.Id, from));
         }
     }

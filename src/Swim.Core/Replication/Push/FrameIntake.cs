@@ -52,6 +52,13 @@ internal sealed class FrameIntake(
     /// <inheritdoc cref="LowWaterMarkCheck.HasRejectedCells"/>
     public bool HasRejectedCells => _lowWaterMarkCheck.HasRejectedCells;
 
+    /// <inheritdoc cref="LowWaterMarkCheck.TrySave"/>
+    public Func<WorkflowCells, TombstoneValue, bool>? TrySave
+    {
+        get => _lowWaterMarkCheck.TrySave;
+        set => _lowWaterMarkCheck.TrySave = value;
+    }
+
     /// <summary>
     /// Returns the sequence number up to which the latest frame's context had seen a retired writer ID that wasn't added to the local
     /// context, or 0. This node has all of that writer's cells that the sender has, so it can acknowledge that far.

@@ -191,7 +191,8 @@ internal enum CellKind : byte
 
     /// <summary>
     /// A register with the options of the latest call that was acknowledged while the workflow's plain key was undecided. With the subkey
-    /// (1, both parts of the call ID), it is empty, and records that a planner has settled that call after a cancellation.
+    /// (1, both parts of the call ID), it records that a planner has settled that call after a cancellation. It then has the ID of the job
+    /// that runs for the call, or zero.
     /// </summary>
     UnconfirmedCall = 0x2F,
 

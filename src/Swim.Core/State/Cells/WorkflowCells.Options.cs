@@ -61,9 +61,9 @@ internal sealed partial class WorkflowCells
                 .MinBy(static candidate => (!candidate.HasCommittedEntry, !candidate.IsKeyConfirmed, candidate.Id));
             if (holder is not null) return holder == this ? null : holder.Id;
 
-            // The holder may have finished and been deleted before this proposal could be cancelled.
+            // The holder may have finished and been deleted before this proposal could be cancelled. A spare is stored after that deletion.
             return AwaitsKey && OwningBucket!.Tombstones.KeyHolderAt(Id.Place) is { } deleted
-                && OwningBucket.Tombstones.Find(deleted) is { } tombstone && tombstone.Timestamp > Created
+                && OwningBucket.Tombstones.Find(deleted) is { } tombstone && (tombstone.Timestamp > Created || deleted == Id.Spare)
                     ? deleted
                     : null;
         }

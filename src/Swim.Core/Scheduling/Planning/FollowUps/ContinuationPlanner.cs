@@ -45,6 +45,7 @@ internal sealed class ContinuationPlanner(TurnContext turn, CellStore store, Run
         // code can clean up.
         if (!cells.IsOpen || (cells.Phase != WorkflowPhase.Active && !cells.IsSuccessor)) return;
         if (loads.MustLoad(parentId.Place)) LoadArchivedParent(cells.Id, parentId);
+        else if (FollowsUnconfirmedCall(cells, parentId)) FollowCopy(cells, parentId);
         else if (store.Find(parentId) is { Run: { } run } parent && parent.Submission!.Namespace == cells.Submission!.Namespace)
             OnParentFound(cells, parent, run.Outcome);
         else if (cells.OwningBucket!.Tombstones.Find(parentId) is { } tombstone)
@@ -55,6 +56,23 @@ internal sealed class ContinuationPlanner(TurnContext turn, CellStore store, Run
     private static bool ShouldRelease(WorkflowCells cells, WorkflowState outcome) => outcome == WorkflowState.Succeeded
         || (outcome is WorkflowState.Failed or WorkflowState.Partial && cells.Submission!.Options!.EvenIfFailed)
         || (outcome == WorkflowState.Cancelled && cells.Submission!.Options!.EvenIfCancelled);
+
+    // A minority's call may have the ID of a cancelled job. The continuations from before that call stay with the cancelled job.
+    private bool FollowsUnconfirmedCall(WorkflowCells cells, WorkflowId parent) =>
+        !cells.IsSuccessor && (UnconfirmedCalls.FindJob(store, parent) is not null || UnconfirmedCalls.IsPending(store, parent))
+        && (store.Find(parent) is not { IsReplaced: false } job || cells.Created > job.Find(CellKind.UnconfirmedCall, default)!.Timestamp);
+
+    private void FollowCopy(WorkflowCells cells, WorkflowId parent)
+    {
+        if (UnconfirmedCalls.FindJob(store, parent) is not { } copy)
+        {
+            replans.AddDelayed(cells.Id);
+            return;
+        }
+
+        RecordParentState(cells, copy, ParentState.Open);
+        replans.AddNow(cells.Id);
+    }
 
     private void OnParentFound(WorkflowCells cells, WorkflowCells parent, WorkflowState outcome)
     {

@@ -292,6 +292,7 @@ internal static class CellPayloads
             case CellKind.Votes: VoterTotals.Read(ref reader); break;
             case CellKind.SkippedCall: CallId.Read(ref reader); break;
             case CellKind.UnconfirmedCall when cell.Key.Subkey == default: SubmissionOptions.Read(ref reader); break;
+            case CellKind.UnconfirmedCall: reader.ReadId(); break;
             case CellKind.AwaitedParent: AwaitedParent.Read(ref reader); break;
             case CellKind.Term: return cell.Key.Subkey is { A: <= Term.RoundMax, C: 0 };
             case CellKind.JournalEntry: JournalEntry.Read(cell.Key.Subkey, ref reader); break;

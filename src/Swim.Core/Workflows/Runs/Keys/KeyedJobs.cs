@@ -97,8 +97,12 @@ internal static class KeyedJobs
             cells.Find(CellKind.UnconfirmedCall, default) is { } cell ? CellPayloads.Read(cell, SubmissionOptions.Read) : null;
 
         /// <summary>True if the workflow was cancelled, and no planner has checked yet whether that call came later.</summary>
-        public bool HasUnsettledCall => cells.MayHave(CellKind.UnconfirmedCall) && cells.HasFreedPlainKey
-            && cells.UnconfirmedCall is { } options && cells.Find(CellKind.UnconfirmedCall, SettlementOf(options.Call)) is null;
+        public bool HasUnsettledCall =>
+            cells.MayHave(CellKind.UnconfirmedCall) && cells is { HasFreedPlainKey: true, UnconfirmedCall: not null, Settlement: null };
+
+        /// <summary>The cell with the result of that check, or null.</summary>
+        public Cell? Settlement =>
+            cells.UnconfirmedCall is { } options ? cells.Find(CellKind.UnconfirmedCall, SettlementOf(options.Call)) : null;
 
         private CallId SkippedCall =>
             cells.Find(CellKind.SkippedCall, default) is { } cell ? CellPayloads.Read(cell, CallId.Read) : default;
