@@ -1,6 +1,7 @@
 using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 using Swim.Core.Scheduling;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;

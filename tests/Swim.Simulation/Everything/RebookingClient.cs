@@ -56,6 +56,7 @@ internal sealed class RebookingClient(Simulator cluster, FreedKeysChecker checke
         void OnReply(Reply reply)
         {
             if (reply is Refused { Call: { } offered }) Insist(new CancelKeyCommand(Caller.Namespace, key, offered), OnReply);
+            else if (reply is Refused { Successor: { } copy }) Insist(new CancelCommand(Caller.Namespace, copy), OnReply);
             else if (reply is CancelAccepted { State: WorkflowState.Cancelling or WorkflowState.Cancelled } or Operated { Count: > 0 })
                 Pause(() => Insist(booking.Submit, _ => Pause(() => Book(booking, round + 1))));
         }
