@@ -220,6 +220,22 @@ public sealed class FreedKeyTests
         Assert.Equal(renewed, Ask<Refused>(new GetCommand("default", id, TimeSpan.Zero) { FollowsChain = true }).Successor);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_call_in_a_minority_with_other_arguments_than_a_deleted_job_runs_unless_the_key_was_renewed(bool isRenewed)
+    {
+        CutFirstNode();
+        var id = Ask<Submitted>(Call(new SubmissionOptions()), 2).Id;
+        Ask<CancelAccepted>(new CancelCommand("default", id), 2);
+        Ask<Operated>(new DeleteCommand("default", id), 2);
+        if (isRenewed) Ask<Submitted>(Call(new SubmissionOptions()), 2);
+        var held = Ask<Submitted>(Call(new SubmissionOptions(), delay: "2h")).Id;
+
+        Heal();
+
+        Assert.Equal((WorkflowState.Cancelled, WorkflowState.Running), (StateOf(held), StateOf(FindJob())));
+        Assert.Equal(isRenewed ? id.Content : held.Content, FindJob().Content);
+    }
+
     [Fact]
     public void A_call_that_both_sides_have_received_stays_cancelled()
     {

@@ -61,9 +61,11 @@ internal sealed partial class WorkflowCells
                 .MinBy(static candidate => (!candidate.HasCommittedEntry, !candidate.IsKeyConfirmed, candidate.Id));
             if (holder is not null) return holder == this ? null : holder.Id;
 
-            // The holder may have finished and been deleted before this proposal could be cancelled. A spare is stored after that deletion.
+            // The holder may have finished and been deleted before this proposal could be cancelled. A spare is stored after that deletion,
+            // and a minority may have missed it.
             return AwaitsKey && OwningBucket!.Tombstones.KeyHolderAt(Id.Place) is { } deleted
-                && OwningBucket.Tombstones.Find(deleted) is { } tombstone && (tombstone.Timestamp > Created || deleted == Id.Spare)
+                && OwningBucket.Tombstones.Find(deleted) is { } tombstone
+                && (tombstone.Timestamp > Created || deleted == Id.Spare || Find(CellKind.UnconfirmedCall, default) is not null)
                     ? deleted
                     : null;
         }
