@@ -91,6 +91,11 @@ internal interface IObserver
     {
     }
 
+    /// <summary>Called instead of <see cref="OnWriting"/> for a write that only gives a stored cell a new dot.</summary>
+    void OnReissuing(Cell original, Cell copy)
+    {
+    }
+
     /// <summary>Called when a node passes a record to its log writer.</summary>
     void OnAppended(int node, ReadOnlyMemory<byte> record)
     {
@@ -167,6 +172,8 @@ internal sealed class CompositeObserver : IObserver
 
     /// <inheritdoc/>
     public void OnWriting(int node, Cell cell, Now now) => _observers.ForEach(observer => observer.OnWriting(node, cell, now));
+
+    public void OnReissuing(Cell original, Cell copy) => _observers.ForEach(observer => observer.OnReissuing(original, copy));
 
     /// <inheritdoc/>
     public void OnAppended(int node, ReadOnlyMemory<byte> record) => _observers.ForEach(observer => observer.OnAppended(node, record));

@@ -28,7 +28,13 @@ internal sealed class SimProcess
         var clock = _clock = new NodeClock(world.Timeline, machine, originTicks);
         Membership = new MembershipHost(setup, processNumber, Life, clock, world, _disk);
         State = new StateHost(setup, processNumber, Life, clock, world, storage);
-        State.Replica.WatchWrites((cell, now) => world.Observers.OnWriting(setup.Index, cell, now));
+        State.Replica.WatchWrites((cell, now) =>
+        {
+            var id = cell.Key.Workflow;
+            var stored = State.Replica.FindInMemory(Buckets.BucketOf(id.Place))?.Find(id)?.OriginalOf(cell);
+            if (stored is null) world.Observers.OnWriting(setup.Index, cell, now);
+            else world.Observers.OnReissuing(stored, cell);
+        });
         Membership.OnMembers = State.OnMembers;
         Membership.OnRoundTrip = State.Replica.OnRoundTrip;
         Membership.OnDropped = id => State.HandleCommand(new RemoveMemberCommand(id, Force: true), static _ => { });

@@ -17,6 +17,7 @@ internal sealed class HlcMonotoneChecker(Workload work) : IChecker, IObserver
     private readonly HashSet<(int Node, HlcTimestamp Timestamp)> _claimed = [];
     private readonly SortedDictionary<int, Queue<HlcTimestamp>> _undurable = [];
     private readonly SortedDictionary<int, HlcTimestamp> _durable = [];
+    private readonly HashSet<(CellKey Key, Dot Dot)> _reissued = [];
     private string? _violation;
 
     /// <inheritdoc/>
@@ -50,10 +51,13 @@ internal sealed class HlcMonotoneChecker(Workload work) : IChecker, IObserver
     }
 
     /// <inheritdoc/>
+    public void OnReissuing(Cell original, Cell copy) => _reissued.Add((copy.Key, copy.Dot));
+
+    /// <inheritdoc/>
     public void OnAppended(int node, ReadOnlyMemory<byte> record)
     {
         var (highest, before) = (HlcTimestamp.Zero, _last[node]);
-        foreach (var cell in OwnCells(record).Where(static cell => !MayBeBackdated(cell)))
+        foreach (var cell in OwnCells(record).Where(cell => !MayBeBackdated(cell) && !_reissued.Contains((cell.Key, cell.Dot))))
         {
             Judge(node, cell, before);
             if (cell.Timestamp > highest) highest = cell.Timestamp;

@@ -66,6 +66,11 @@ internal sealed class WriteHistory(Simulator cluster) : IObserver
         GetOrAdd(_byRootPlace, RootOf(id).Place).Add(id);
     }
 
+    public void OnReissuing(Cell original, Cell copy)
+    {
+        if (Find(original) is { } write) _byDot[(BucketOf(copy.Key.Workflow), copy.Dot)] = write;
+    }
+
     public void OnRestamped(int node)
     {
         foreach (var write in All.Where(write => write.Cell.Timestamp.PhysicalMs >= cluster.TrueMs)) write.WasRestamped = true;

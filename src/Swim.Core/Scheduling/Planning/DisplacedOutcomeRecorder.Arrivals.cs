@@ -21,7 +21,7 @@ internal sealed partial class DisplacedOutcomeRecorder
         {
             var cell = frame.Cells[index];
             if (cell.Key.Kind is not (CellKind.Status or CellKind.PhaseEntered or CellKind.ConditionFalse)) continue;
-            if (store.Find(cell.Key.Workflow) is not { } cells) continue;
+            if (store.Find(cell.Key.Workflow) is not { } cells || cells.OriginalOf(cell) is not null) continue;
             if (cell.Key.Kind == CellKind.Status) OnStatus(cells, cell);
             else if (cell.Key.Kind == CellKind.ConditionFalse) OnCondition(cells, cell);
             else if (cells.Cause == StopCause.Cancelled && cell.Key.Subkey.C == (ulong)StopCause.Timeout) OnTimeout(cells, cell.Node);
