@@ -2,6 +2,7 @@ using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Scheduling;
 using Swim.Core.State;
 using Swim.Core.Workflows;
 using Swim.Simulation.Time;
@@ -89,6 +90,22 @@ public sealed class HistoryRuleTests
         Assert.True(cluster.Has(late[0]));
         Assert.False(cluster.Has(late[1]));
         Assert.False(cluster.OwnBucket(late[1].Key.Workflow).Context.Contains(late[1].Dot));
+    }
+
+    [Fact]
+    public void A_late_outcome_is_not_dropped_behind_other_reads()
+    {
+        var cluster = new SealingCluster(adjust: static world => world.Archiving = AtOnce with { WaitingMax = 1 });
+        var ids = cluster.Seal(["a", "b"]);
+        var outcome = new AttemptOutcome(AttemptOutcomeKind.Succeeded, "1"u8.ToArray(), TaskFailure.None, 0, 0);
+        var late = new AttemptEnded(new AttemptId(ids[1], 0, 0, 1, 1), outcome) { IsFromWorker = true, IsLate = true };
+        var cell = cluster.LateCell(ids[0]);
+
+        cluster.Push(cell);
+        cluster.Nodes[0].Process!.State.OnFrame(cell.Node, PeerCodec.Encode(late));
+        cluster.Run(1);
+
+        Assert.Equal(2, cluster[0].History.PacksRead);
     }
 
     // In several pages of one bucket.

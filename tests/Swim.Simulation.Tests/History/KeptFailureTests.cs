@@ -115,6 +115,22 @@ public sealed class KeptFailureTests
         cluster.Run(5);
 
         Assert.Equal(0, cluster[0].History.Workflows);
+        var restored = cluster.Restore(cluster.BackUp(), batchBytes: 1);
+        Assert.Equal(0, restored.Simulator.Nodes[0].Replica!.History.Workflows);
+    }
+
+    [Fact]
+    public void A_reissued_cell_needs_no_replica_to_have_more_than_before()
+    {
+        var id = Submission("k").Id;
+        var bucket = new Bucket(BucketOf(id));
+        var (key, timestamp) = (new CellKey(id, CellKind.Kept, default), WriterId.TimeOf(100));
+        bucket.Merge(new Cell(key, timestamp, new NodeId(1), new Dot(WriterId.Of(1, 50), 1), CellPayloads.Empty));
+        var version = bucket.Version;
+
+        Assert.True(bucket.Merge(new Cell(key, timestamp, new NodeId(1), new Dot(WriterId.Of(2, 500), 1), CellPayloads.Empty)));
+
+        Assert.Equal([version, version], bucket.Find(id)!.LastWrites.ToArray().Select(static write => write.Version));
     }
 
     [Fact]

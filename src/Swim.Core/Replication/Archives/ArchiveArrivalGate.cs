@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Scheduling;
 using Swim.Core.State;
 
 namespace Swim.Core.Replication;
@@ -40,10 +41,11 @@ internal sealed class ArchiveArrivalGate(TurnContext turn, CellStore store, Arch
         return true;
     }
 
-    // If there is no room to wait, the message is dropped without counting as seen, so its sender or a repair brings it again.
+    // If there is no room to wait, the message is dropped without counting as seen, so its sender or a repair brings it again. An
+    // attempt's outcome may be a late success that needs a compensation. It exists only in memory, so it doesn't queue behind client reads.
     private void Defer(NodeId from, PeerMessage message, IEnumerable<ulong> places, long bytes) => loader.TryLoad(places, bytes,
         wasLoaded =>
     {
         if (wasLoaded && !turn.IsDiskFull) user.Deliver(from, message);
-    });
+    }, isUrgent: message is AttemptEnded);
 }

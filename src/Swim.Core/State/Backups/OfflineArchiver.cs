@@ -62,13 +62,14 @@ internal sealed class OfflineArchiver(CellStore store, IDisk disk, long batchByt
     }
 
     // The derived state (the cached evaluation of a workflow's cells) is dropped at once, because one bucket can contain most of a node's
-    // jobs. `NeedsReview` and `IsDue` mean that a planner still has work to do on the finished workflow.
+    // jobs. `NeedsReview` and `IsDue` mean that a planner still has work to do on the finished workflow. The language level may not be
+    // known yet, so a workflow with unsettled effects is archived only if it was archived before, which has marked it as reviewed.
     private static bool CanArchive(WorkflowCells cells, Bucket bucket)
     {
         bucket.Budget.Reset();
         var run = DerivedRun.Of(cells);
         var canArchive = ArchivingPolicy.IsArchivable(cells, bucket, long.MaxValue) && !run.NeedsReview
-            && !WinnerChangeHandler.IsDue(cells);
+            && !WinnerChangeHandler.IsDue(cells) && (run.IsReviewed || !ArchivingPolicy.HasUnsettledEffects(cells));
         run.Trim();
         return canArchive;
     }

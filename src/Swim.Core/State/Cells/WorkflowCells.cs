@@ -397,7 +397,9 @@ internal sealed partial class WorkflowCells
         PutWithTemplate(position, cell);
         if (!isCopy) Observer?.OnCellChanged(cell.Key);
         if (cell.Key.Kind == CellKind.Definition) _submission = null;
-        TrackLastWrite(cell);
+
+        // A replica that had all earlier writes has the content of a copy too, so a copy must not lower the workflow's durability level.
+        TrackLastWrite(cell, isCopy ? Writes.ToArray().Max(static write => write.Version) : version);
     }
 
     /// <summary>Moves the cells to other pages.</summary>
@@ -469,20 +471,20 @@ internal sealed partial class WorkflowCells
 
     // A linear search is enough, because a workflow has few writers. A write that arrives out of order also updates the version, because a
     // replica that had all earlier cells may be missing that write.
-    private void TrackLastWrite(Cell cell)
+    private void TrackLastWrite(Cell cell, long version)
     {
         var seq = cell.Dot.Seq;
         foreach (ref var existing in Writes)
         {
             if (existing.Writer != cell.Dot.Writer) continue;
-            existing = existing with { FirstSeq = Math.Min(existing.FirstSeq, seq), Seq = Math.Max(existing.Seq, seq), Version = Version };
+            existing = existing with { FirstSeq = Math.Min(existing.FirstSeq, seq), Seq = Math.Max(existing.Seq, seq), Version = version };
 
             // A reissued cell names the node that first wrote it, and that node may not have this writer's new cells.
             if (existing.Node != cell.Node && !cell.IsReissued) existing = existing with { Node = cell.Node };
             return;
         }
 
-        var write = new LastWrite(cell.Dot.Writer, seq, cell.Node, Version);
+        var write = new LastWrite(cell.Dot.Writer, seq, cell.Node, version);
         if (Writes.IsEmpty) (_onlyWrite, _lastWrites) = (write, null);
         else _lastWrites = [.. Writes, write];
     }

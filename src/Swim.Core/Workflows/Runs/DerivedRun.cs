@@ -131,6 +131,9 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
                 || MayHaveLostRound(run)
             || FailureReports.IsPending(cells, run))));
 
+    /// <summary>True if the planner has examined the workflow since its last change.</summary>
+    public bool IsReviewed => _isReviewed;
+
     /// <summary>Records that the planner has examined the workflow in its current state.</summary>
     public void MarkReviewed()
     {
