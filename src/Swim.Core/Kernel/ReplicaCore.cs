@@ -126,7 +126,8 @@ internal sealed class ReplicaCore : ReplicaView
     internal bool HandOverLimits() => Components.Planner.Waiting.LimitHandover.Stop();
 
     /// <inheritdoc cref="Repairer.AwaitsResponse"/>
-    internal bool AwaitsResponse(NodeId peer, RepairAsk ask) => Replicator.Repairer.AwaitsResponse(peer, ask);
+    internal bool AwaitsResponse(NodeId peer, RepairAsk ask) =>
+        DeletionFetcher.IsRequest(ask) || Replicator.Repairer.AwaitsResponse(peer, ask);
 
     /// <summary>Handles a timer that is due.</summary>
     public void OnTimer(Now now, NodeTimer timer, Outbox outbox) => _inputs.OnTimer(now, timer, outbox);

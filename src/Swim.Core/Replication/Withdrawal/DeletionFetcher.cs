@@ -31,6 +31,9 @@ internal sealed class DeletionFetcher(TurnContext turn, CellStore store, FrameIn
     private long _nextRoundTicks = long.MinValue;
     private int _nextBucket;
 
+    /// <summary>Returns true if this class has made the request, so that <c>Repairer</c> doesn't know it.</summary>
+    public static bool IsRequest(RepairAsk ask) => ask.Request >= FirstRequest;
+
     /// <summary>Returns true if the page responds to a request of this class, even to one that it has given up.</summary>
     public static bool IsResponse(RepairCells page) => page.Request >= FirstRequest;
 
