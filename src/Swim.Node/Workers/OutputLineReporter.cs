@@ -1,3 +1,4 @@
+using System.Buffers;
 using Swim.Core.Contract;
 
 namespace Swim.Node.Workers;
@@ -13,6 +14,8 @@ internal sealed class OutputLineReporter(MemoryStream output, Action<string> rep
 
     // A long line is split after a separator within this many bytes, because a short sensitive value can't be recognized in halves.
     private const int WordBytesMax = 16;
+
+    private static readonly SearchValues<byte> Separators = SearchValues.Create(" \t\",;="u8);
 
     private int _reportedBytes;
 
@@ -36,7 +39,7 @@ internal sealed class OutputLineReporter(MemoryStream output, Action<string> rep
     {
         var lines = rest[..Math.Min(rest.Length, PieceBytesMax)].LastIndexOf((byte)'\n') + 1;
         if (lines > 0 || rest.Length <= PieceBytesMax) return lines;
-        if (rest[(PieceBytesMax - WordBytesMax)..PieceBytesMax].LastIndexOfAny(" \t\",;="u8) is >= 0 and var separator)
+        if (rest[(PieceBytesMax - WordBytesMax)..PieceBytesMax].LastIndexOfAny(Separators) is >= 0 and var separator)
             return PieceBytesMax - WordBytesMax + separator + 1;
 
         // Don't split a multibyte character.

@@ -1,4 +1,3 @@
-using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.State;
 
@@ -11,7 +10,7 @@ namespace Swim.Core.Workflows;
 internal static class UnconfirmedCalls
 {
     /// <summary>Returns the job that runs for the call in place of the workflow with this ID, or null.</summary>
-    /// <remarks>A workflow that has been retried by hand stands for itself again.</remarks>
+    /// <remarks>A workflow that has been retried manually stands for itself again.</remarks>
     public static WorkflowId? FindJob(CellStore store, WorkflowId id) =>
         RecordHolderOf(store, id) is { Phase: not WorkflowPhase.Active, Settlement: { } settlement }
             ? CellPayloads.Read(settlement, static (ref reader) => reader.ReadId()).OrNull()

@@ -1,4 +1,3 @@
-using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.State;
 
