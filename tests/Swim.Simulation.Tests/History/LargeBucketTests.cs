@@ -84,7 +84,7 @@ public sealed class LargeBucketTests
             Assert.InRange(_mostBytes, Small.ThresholdOf(MemoryPressure.High), Small.RefusesAt);
             Assert.Equal((1, "The node is still copying 1 buckets."), (_cluster[2].InitialSyncCount, _cluster[2].WhyUnsettled));
             var job = Submission(key);
-            Assert.True(_cluster.Ask(job, node: 2) is Submitted { Acked: AckLevel.K });
+            AssertAcknowledged(job);
             Assert.True(_cluster.Ask(Get(job.Id) with { Wait = TimeSpan.FromSeconds(5) }, node: 2) is Shown { View.State: WorkflowState.Succeeded });
             Restart();
         }
@@ -181,6 +181,18 @@ public sealed class LargeBucketTests
         _memoryBytes = Small.Bytes;
         foreach (var node in _cluster.Nodes.TakeLast(joining)) node.Start();
         return ids;
+    }
+
+    // The reply names the level that the job has reached, which can be higher than the requested one.
+    private void AssertAcknowledged(SubmitCommand job)
+    {
+        Reply? reply = null;
+        var copies = 0;
+        _cluster.Nodes[2].Ask(job, answer =>
+            (reply, copies) = (answer, _cluster.Nodes.Count(node => node.Replica!.Find(job.Id) is not null)));
+        Assert.True(_cluster.RunUntil(() => reply is not null));
+        var acked = Assert.IsType<Submitted>(reply).Acked;
+        Assert.True((acked, copies) is (AckLevel.K, >= 2) or (AckLevel.All, 3), $"{acked} with {copies} copies");
     }
 
     private void Restart(int node = 2)
