@@ -34,6 +34,23 @@ public sealed class ChildWorkflowTests
         Assert.Equal((2, 0), (cluster.CountOf(MethodDocuments.Revoke), cluster.CountOf(MethodDocuments.Refund)));
     }
 
+    // With these keys, the child swallows its cancellation, and some of its charges ignore theirs.
+    [Theory]
+    [InlineData("order-1")]
+    [InlineData("order-16")]
+    public void A_cancelled_child_that_returns_undoes_its_late_charges_before_the_next_call_of_its_parent(string key)
+    {
+        var cluster = new MethodCluster(1);
+        Statement[] program = [RacedChild, .. Enumerable.Repeat(Abandon, 8), AwaitApproval, Back, Ship];
+
+        cluster.Submit(MethodDocuments.Submission(key, key, program, MethodDocuments.OfRun()));
+
+        cluster.AssertEnds();
+        Assert.Equal(CommandKind.Return, cluster.Ledger.HeadOf(cluster.Children[0].Run)!.Commands[^1].Kind);
+        var lastRefund = cluster.Ledger.Executions.Last(static execution => execution.Tool == MethodDocuments.Refund);
+        Assert.True(lastRefund.At < cluster.Ledger.Executions.First(static execution => execution.Tool == MethodDocuments.Ship).At);
+    }
+
     [Fact]
     public void A_child_and_its_parent_list_the_stray_effects_of_the_child()
     {

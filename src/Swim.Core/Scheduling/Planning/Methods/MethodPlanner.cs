@@ -276,7 +276,7 @@ internal sealed class MethodPlanner(
             case NextAction.MarkWaiting: _statuses.MarkWaiting(root); break;
             case NextAction.HandOver when TryGetLeadership(root, method.Journal) is { } leadership: handovers.Advance(leadership); break;
             case NextAction.Finish when method.Journal.FinalCommand is { } end:
-                if (end.Kind == CommandKind.Return) CompensateAbandoned(root, method.Journal);
+                CompensateAbandoned(root, method.Journal);
                 _statuses.Finish(root, end);
                 break;
         }
@@ -287,7 +287,8 @@ internal sealed class MethodPlanner(
     {
         if (run.Root is not { } top) return;
         var kept = journal.Scopes.Where(static scope => scope.Outcome == SagaVerdict.Kept).Select(static scope => scope.Saga);
-        foreach (var saga in kept.Append(run.SagaId)) _losers.CompensateCalls(top, saga);
+        if (journal.FinalCommand!.Kind == CommandKind.Return) kept = kept.Append(run.SagaId);
+        foreach (var saga in kept) _losers.CompensateCalls(top, saga);
     }
 
     // Returns null unless this node can append now. A new term may commit more entries, which must be carried out first.

@@ -103,7 +103,7 @@ internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, Run
 
         // A called workflow is a saga of its own. Its caller receives the outcome only after its compensations have finished.
         if (hasFinished && child is { IsCalledWorkflow: true, Effects: { } effects }
-            && child.AwaitedSagas().LastOrDefault(effects.IsCompensating) is > 0 and var saga)
+            && AwaitedSagasOf(step, child, effects).LastOrDefault(effects.IsCompensating) is > 0 and var saga)
         {
             calls.Compensating[step.Number] = saga;
             if (BlocksLaterCalls(step, child)) calls.AwaitedStops.Add((step.ClosedIn, step.Number));
@@ -119,6 +119,14 @@ internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, Run
             if (BlocksLaterCalls(step, child)) calls.AwaitedStops.Add((step.ClosedIn, step.Number));
             replans.AddNow(child.Id);
         }
+    }
+
+    // A stopped child can catch the cancellation and return. Its cleanup then consists of the compensations of its abandoned calls.
+    private IEnumerable<ulong> AwaitedSagasOf(Step step, WorkflowCells child, EffectTracker effects)
+    {
+        if (step.State != StepState.Stopped || effects.BusyLosers.Count == 0) return child.AwaitedSagas();
+        store.Budget.Spend((long)effects.BusyLosers.Count * TurnBudget.ItemCost);
+        return child.AwaitedSagas().Concat(effects.BusyLosers.Where(saga => child.WorkflowsAround(effects.Find(saga)!).Contains(child)));
     }
 
     // A cancelled step's message is still delivered, unless the run is terminated by force.

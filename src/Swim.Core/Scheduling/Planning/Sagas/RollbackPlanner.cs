@@ -173,7 +173,8 @@ internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWrit
         // outcome decides a nested saga. There can be several children if both sides of a partition started one.
         if (root.Method is not null && !effects.IsCompensating(id))
         {
-            foreach (var called in verdicts.DecidingChildOf(saga)?.SelfAndAncestors() ?? []) WakeCaller(called, id);
+            var awaited = saga.IsOfLosers ? root.WorkflowsAround(saga) : verdicts.DecidingChildOf(saga)?.SelfAndAncestors();
+            foreach (var called in awaited ?? []) WakeCaller(called, id);
             if (verdicts.ReceiverOf(saga) is { } run) WakeReceiver(run, id);
         }
 

@@ -63,6 +63,10 @@ internal static class MethodTree
         /// </summary>
         public IEnumerable<ulong> AwaitedSagas() => cells.Root!.Generation > 0 ? SagasIn(cells) : cells.OwnSagas();
 
+        /// <summary>Returns the workflows within which a saga of losers had its effects. Call it on any workflow of the tree.</summary>
+        public IEnumerable<WorkflowCells> WorkflowsAround(Saga losers) =>
+            cells.FindRelative(losers.Effects.First().Source!.Workflow)?.Parent?.SelfAndAncestors() ?? [];
+
         public IEnumerable<WorkflowCells> SelfAndAncestors()
         {
             for (var workflow = cells; workflow is not null; workflow = workflow.Parent) yield return workflow;

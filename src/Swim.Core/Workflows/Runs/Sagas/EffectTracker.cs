@@ -46,6 +46,9 @@ internal sealed class EffectTracker
     /// <summary>The element sagas with effects, for which the planner hasn't decided yet whether they are kept or rolled back.</summary>
     public SortedSet<ulong> Undecided { get; } = [];
 
+    /// <summary>The sagas of losers that have an undo left to run.</summary>
+    public SortedSet<ulong> BusyLosers { get; } = [];
+
     /// <summary>The effects whose undo has failed.</summary>
     public SortedSet<EffectId> Failed { get; } = [];
 
@@ -165,6 +168,8 @@ internal sealed class EffectTracker
         else if (saga.Decision == SagaVerdict.Due) _dueElements += counts;
         if (sign > 0 && saga is { RollbackCause: StopCause.None, Decision: SagaVerdict.Open } && counts != default) Undecided.Add(saga.Id);
         else Undecided.Remove(saga.Id);
+        if (sign > 0 && saga.IsOfLosers && counts.Busy > 0) BusyLosers.Add(saga.Id);
+        else BusyLosers.Remove(saga.Id);
     }
 }
 
