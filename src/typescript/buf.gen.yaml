@@ -3,6 +3,7 @@ clean: true
 inputs:
   - directory: ../../protos
     paths:
+      - ../../protos/swim/v1/schedules.proto
       - ../../protos/swim/v1/workers.proto
       - ../../protos/swim/v1/workflows.proto
 plugins:

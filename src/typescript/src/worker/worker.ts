@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { MessageChannel, receiveMessageOnPort, Worker as Thread, type MessagePort } from 'node:worker_threads';
 import { SwimError } from '../errors.js';
 import type { Assignment, WorkerHello } from '../generated/swim/v1/workers_pb.js';
@@ -75,7 +75,7 @@ export class Worker {
   }
 
   #startThread(): void {
-    const file = join(__dirname, 'stream', 'main.js');
+    const file = fileURLToPath(new URL('stream/main.js', import.meta.url));
     if (!existsSync(file)) throw new Error(`The worker cannot find ${file}. If you use a bundler, mark swim-orchestrator as external.`);
     const { port1: port, port2 } = new MessageChannel();
     const { workerServers: servers, credentials } = this.#settings;
