@@ -90,6 +90,8 @@ define_checks() {
   define_check always demo scripts/demo.sh
   define_check always cluster-quickstart tests/integration/cluster-quickstart/run.sh
   define_check always production tests/integration/production/run.sh
+  define_check always python tests/integration/python/run.sh
+  define_check always typescript tests/integration/typescript/run.sh
   define_check always sweeps eng/sweeps.sh --planted
 
   define_check release long-history scripts/test.sh --long --filter "$HISTORY_TESTS" Swim.Simulation.Tests
@@ -106,7 +108,7 @@ define_checks() {
   define_parts wide-sweeps 3 eng/sweeps.sh
   define_parts large-clusters 2 eng/sweeps.sh --large
 
-  for name in actionlint foreign workers mcp prometheus nginx kubernetes wine python typescript compose; do
+  for name in actionlint foreign workers mcp prometheus nginx kubernetes wine compose; do
     define_check integration "$name" "tests/integration/$name/run.sh"
   done
   define_check integration peers build_peers

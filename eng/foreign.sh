@@ -29,6 +29,12 @@ need_clients() {
   for name in "$@"; do "has_$name" || { echo "no working $name after installing ${missing[*]}" >&2; return 1; }; done
 }
 
+# conda_runtime NAME PACKAGE...: installs conda-forge's packages into artifacts/runtimes/NAME. Delete that folder to get newer versions.
+conda_runtime() {
+  local prefix="$ROOT/artifacts/runtimes/$1"
+  [[ -d $prefix/bin ]] || micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge "${@:2}"
+}
+
 # python_client SCRIPT ARGS...: a script of tests/integration/foreign/python, at most two minutes.
 python_client() {
   timeout 120 env PYTHONPATH="$PYTHON_STUBS" PYTHONDONTWRITEBYTECODE=1 "$PYTHON" "$ROOT/tests/integration/foreign/python/$1" "${@:2}"

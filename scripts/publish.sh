@@ -32,17 +32,28 @@ fail() {
   exit 1
 }
 
-# Source Link takes the address of the sources from the origin.
+# Source Link takes the address of the sources from the origin, and so do the npm and Python packages.
 clone() {
   local origin
   git diff --quiet HEAD || echo "publish: changes that are not committed are left out" >&2
   git clone --quiet --depth 1 "file://$ROOT" "$WORK/clone"
   if origin="$(git remote get-url origin 2>/dev/null)"; then git -C "$WORK/clone" remote set-url origin "$origin"; fi
-  [[ ${origin:-} =~ ^(https://|ssh://|git@) ]] || echo "publish: this clone has no origin on a server, so the symbols link to no sources" >&2
+  if [[ ${origin:-} =~ ^(https://|ssh://|git@)([^/@]*@)?([^/:]+)(:[0-9]+)?[/:](.+)$ ]]; then
+    name_repository "https://${BASH_REMATCH[3]}/${BASH_REMATCH[5]%.git}"
+  else
+    echo "publish: this clone has no origin on a server, so the packages link to no sources" >&2
+  fi
+}
+
+# name_repository URL
+name_repository() {
+  need_node_22
+  npm pkg set --prefix "$WORK/clone/src/typescript" repository.type=git "repository.url=git+$1.git" repository.directory=src/typescript
+  printf '\n[project.urls]\nRepository = "%s"\n' "$1" >>"$WORK/clone/src/python/pyproject.toml"
 }
 
 pack_typescript() {
-  need_node_20
+  need_node_22
   (cd "$WORK/clone/src/typescript" && npm ci --ignore-scripts --no-audit --no-fund --loglevel error &&
     npm pack --silent --pack-destination "$WORK/release")
 }

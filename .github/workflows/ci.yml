@@ -34,7 +34,7 @@ jobs:
     timeout-minutes: ${{ inputs.release && 300 || 90 }}
     # The checks expect root on Debian 12. They make networks and mounts, and their container engine needs a /tmp that is no overlay.
     container:
-      image: node:20-bookworm
+      image: node:22-bookworm
       options: --privileged --init --volume /tmp
     steps:
       - uses: actions/checkout@v5

@@ -11,7 +11,7 @@ means_polyglot() {
   # shellcheck source=../../eng/typescript.sh
   source "$ROOT/eng/typescript.sh"
   has_network || return
-  NEEDS="Node.js 20, curl and Debian's python3-{grpcio,protobuf,pip,setuptools,wheel}"
+  NEEDS="Node.js 22, curl and Debian's python3-{grpcio,protobuf,pip,setuptools,wheel}"
   has_node && has_curl && "$PYTHON" -c 'import google.protobuf, grpc, setuptools, wheel, pip' 2>/dev/null && build_typescript >&2
 }
 

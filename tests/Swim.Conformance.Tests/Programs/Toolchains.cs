@@ -10,7 +10,7 @@ internal static class Toolchains
         Environment.GetEnvironmentVariable("SWIM_TEST_PYTHON") is { Length: > 0 } named ? named : "/usr/bin/python3";
 
     private static readonly Lazy<bool> HasNode = new(static () =>
-        Succeeds("node", "-e", "process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)") && IsOnPath("npm"));
+        Succeeds("node", "-e", "process.exit(parseInt(process.versions.node) >= 22 ? 0 : 1)") && IsOnPath("npm"));
 
     private static readonly Lazy<bool> HasGrpcio = new(static () => Succeeds(Python, "-c", "import grpc, google.protobuf"));
 
@@ -19,7 +19,7 @@ internal static class Toolchains
     {
         _ when OperatingSystem.IsWindows() => "The conformance cases send SIGTERM, which Windows doesn't have.",
         Language.TypeScript when !HasNode.Value =>
-            "Node.js 20 or later with npm is missing. Get it from nodejs.org, or on Debian 13 or later, run: apt-get install nodejs npm",
+            "Node.js 22 or later with npm is missing. Get it from nodejs.org, or on Debian 14 or later, run: apt-get install nodejs npm",
         Language.Python when !HasGrpcio.Value =>
             "Python with grpcio is missing. Name one in SWIM_TEST_PYTHON, or run: apt-get install python3-grpcio python3-protobuf",
         _ => null,

@@ -8,7 +8,7 @@ source "$ROOT/eng/cluster.sh"
 source "$ROOT/eng/foreign.sh"
 cd "$ROOT"
 
-readonly NEWEST="$ROOT/artifacts/python-newest"
+readonly NEWEST="$ROOT/artifacts/runtimes/python-newest"
 export PYTHONDONTWRITEBYTECODE=1
 unset PYTHONPATH SWIM_SERVER SWIM_TOKEN SWIM_TOKEN_FILE SWIM_CA_FILE SWIM_NAMESPACE SWIM_WORKER_NODE SWIM_WORKER_ID
 
@@ -57,9 +57,8 @@ swim token user smoke --may 'submit smoke:* serve=smoke' --keys-file "$WORK/keys
 
 check_runtime oldest "$PYTHON"
 if command -v micromamba >/dev/null; then
-  # Without the lower bound, the solver may prefer an old Python. Delete the folder to get newer versions.
-  [[ -x $NEWEST/bin/python ]] ||
-    micromamba create --quiet --yes --prefix "$NEWEST" --override-channels --channel conda-forge 'python>=3.13' grpcio protobuf pip setuptools
+  # Without the lower bound, the solver may prefer an old Python. The tests of the optional libraries run only here.
+  conda_runtime python-newest 'python>=3.14' grpcio protobuf pip setuptools 'pydantic>=2' django gevent gunicorn opentelemetry-sdk
   check_runtime newest "$NEWEST/bin/python"
 else
   echo "python: skipped the newest runtime, because micromamba is not installed"

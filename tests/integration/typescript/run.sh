@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Checks the TypeScript package in src/typescript. It runs the unit tests, packs the package, installs the tarball outside the checkout, and
-# uses it against three nodes with TLS, one of which is killed.
+# Checks the TypeScript package in src/typescript. It packs the package, and installs the tarball outside the checkout. It then runs the unit
+# tests, and uses the tarball against three nodes with TLS, one of which is killed: on the lowest and the newest Node.js if micromamba exists.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../../../eng/env.sh"
 source "$ROOT/eng/cluster.sh"
@@ -14,8 +14,24 @@ fail() {
   exit 1
 }
 
+start_member() {
+  local port=$((BASE + 10 * $1))
+  start_node "n$1" --cluster "typescript-$$" --grpc-port "$port" --http-port $((port + 1)) --udp-port $((port + 2)) --seeds "$SERVERS" \
+    --bootstrap --tls on --keys-file "$WORK/keys"
+}
+
+# check_runtime NODE_JS: starts the first node, because the tests kill it.
+check_runtime() {
+  echo "typescript: Node.js $("$1" --version)"
+  start_member 0
+  for index in 0 1 2; do wait_ready "n$index"; done
+  SWIM_KEYS_FILE="$WORK/keys" until_holds "three nodes are up" sees_alive "${NODE_GRPC[n0]}" 3
+  (cd src/typescript && "$1" --test test/*.test.mjs)
+  SWIM_TOKEN_FILE="$WORK/token" FIRST_NODE="${NODE_GRPC[n0]}" FIRST_NODE_PID="${NODE_PID[n0]}" \
+    timeout "$PATIENCE_SECONDS" "$1" --test-reporter spec "$WORK/app/cluster.mjs"
+}
+
 build_typescript
-npm test --silent --prefix src/typescript
 scripts/swim.sh --version
 VERSION="$(sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' Directory.Build.props)"
 
@@ -33,15 +49,17 @@ done
 (umask 077 && head -c 32 /dev/urandom | base64 >"$WORK/keys")
 BASE="$(free_base 3)"
 SERVERS="127.0.0.1:$BASE,127.0.0.1:$((BASE + 10)),127.0.0.1:$((BASE + 20))"
-for index in 0 1 2; do
-  port=$((BASE + 10 * index))
-  start_node "n$index" --cluster "typescript-$$" --grpc-port "$port" --http-port $((port + 1)) --udp-port $((port + 2)) --seeds "$SERVERS" \
-    --bootstrap --tls on --keys-file "$WORK/keys"
-done
-for index in 0 1 2; do wait_ready "n$index"; done
-SWIM_KEYS_FILE="$WORK/keys" until_holds "three nodes are up" sees_alive "${NODE_GRPC[n0]}" 3
+start_member 1
+start_member 2
+wait_ready n1
 swim token user test --may 'submit test:* serve=test' --keys-file "$WORK/keys" --server "$SERVERS" >"$WORK/token"
 
-SWIM_TOKEN_FILE="$WORK/token" FIRST_NODE="${NODE_GRPC[n0]}" FIRST_NODE_PID="${NODE_PID[n0]}" \
-  timeout "$PATIENCE_SECONDS" node --test-reporter spec "$WORK/app/cluster.mjs"
+if command -v micromamba >/dev/null; then
+  conda_runtime node-lowest "nodejs=$(node -p 'require("./src/typescript/package.json").engines.node.slice(2)')"
+  conda_runtime node-newest 'nodejs>=26'
+  for runtime in lowest newest; do check_runtime "$ROOT/artifacts/runtimes/node-$runtime/bin/node"; done
+else
+  check_runtime node
+  echo "typescript: skipped the lowest and the newest runtime, because micromamba is not installed"
+fi
 echo "typescript: ok"
