@@ -1,16 +1,22 @@
 import { BatchError } from './client/batch-error.js';
 import { sendBatch, type BatchEntry } from './client/batch.js';
-import { newKey, sendInOrder } from './client/call-ids.js';
+import { newCallId, newKey, sendInOrder } from './client/call-ids.js';
+import type { JobDetails } from './client/job-details.js';
+import { listJobs } from './client/job-list.js';
 import { Job } from './client/job.js';
-import { CALL, CANCEL, JOB_REQUEST, SIGNAL } from './client/option-checks.js';
-import type { CallOptions, CancelOptions, EnqueueOptions, JobRequest, SignalOptions, SubmitOptions } from './client/options.js';
+import { APPROVAL, CALL, CANCEL, JOB_QUERY, JOB_REQUEST, SIGNAL } from './client/option-checks.js';
+import type {
+  ApprovalOptions, CallOptions, CancelOptions, EnqueueOptions, JobQuery, JobRequest, SignalOptions, SubmitOptions,
+} from './client/options.js';
 import { jobRequest, workflowRequest } from './client/requests.js';
 import { Results } from './client/results.js';
+import { getDetails, retry, type Scope } from './client/runs.js';
+import { Schedules } from './client/schedules.js';
 import { SwimError } from './errors.js';
 import { WorkflowState, type SubmitWorkflowResponse } from './generated/swim/v1/workflows_pb.js';
 import { readSettings, type Settings, type SwimOptions } from './settings.js';
 import { Failover } from './transport/failover.js';
-import { rejectionOf } from './transport/failure.js';
+import { rejectionOf, unlessMissing } from './transport/failure.js';
 import { checkOptions, isRecord, rule, text } from './util/checks.js';
 import { toJson } from './util/json.js';
 import type { Handler } from './worker/handler.js';
@@ -25,7 +31,8 @@ const checkJobs = rule('an array of objects such as { handler, args, options }',
  * A client of a Swim cluster. Create one for your application. It connects on demand, fails over between nodes, and doesn't keep the
  * process alive while it is idle.
  *
- * Calls reject with a {@link SwimError} if a node rejects them or no node responds, and with a `TypeError` for an invalid argument.
+ * Calls reject with a {@link SwimError} if a node rejects them or no node responds within `callTimeout`, and with a `TypeError` for an
+ * invalid argument.
  *
  * @example
  * const swim = new Swim();
@@ -33,6 +40,9 @@ const checkJobs = rule('an array of objects such as { handler, args, options }',
  * console.log(await job.result());
  */
 export class Swim {
+  /** Creates and manages schedules (recurring jobs). */
+  readonly schedules: Schedules;
+
   readonly #settings: Settings;
   readonly #failover: Failover;
   readonly #results: Results;
@@ -42,7 +52,9 @@ export class Swim {
   constructor(options: SwimOptions = {}) {
     const { servers, credentials, callTimeoutMs } = (this.#settings = readSettings(options));
     this.#failover = new Failover(servers, credentials, callTimeoutMs);
-    this.#results = new Results(this.#failover);
+    const warn = this.#warnOnce.bind(this);
+    this.#results = new Results(this.#failover, warn);
+    this.schedules = new Schedules(this, this.#failover, this.#settings.namespace, warn);
   }
 
   /** Creates a worker for these handlers. Call its `start` method to run them. */
@@ -96,12 +108,63 @@ export class Swim {
    * Waits for a job or workflow to finish, and returns its result. If a workflow method continues as a new run, this
    * is the result of the last run. To limit the wait, pass a signal such as `AbortSignal.timeout(60_000)`.
    *
-   * It rejects with a `JobFailedError` if the work fails or is cancelled, and with a {@link SwimError} after 15 seconds without a node.
+   * It rejects with a `JobFailedError` if the work fails or is cancelled. During an outage, it logs the cause and keeps waiting.
    */
   async result<Result = unknown>(id: string, options: CallOptions = {}): Promise<Result> {
     text(id, 'The ID');
     checkOptions('result', options, CALL);
     return await this.#results.waitFor(id, this.#namespaceOf(options), options.signal) as Result;
+  }
+
+  /**
+   * Returns the job or workflow that has a key, or null if a majority of the key's owners confirm that there is none. If too few of them
+   * respond, it rejects. For a reusable key, this is the newest unfinished one. It doesn't find a job that was enqueued with `after`.
+   */
+  async find<Result = unknown>(key: string, options: CallOptions = {}): Promise<Job<Result> | null> {
+    text(key, 'The key');
+    checkOptions('find', options, CALL);
+    const request = { key, namespace: this.#namespaceOf(options) };
+    const found = await unlessMissing(this.#failover.call((api, call) => api.findWorkflow(request, call), options.signal));
+    return found && new Job(this, { workflowId: found.workflowId, existing: true }, request.namespace, true);
+  }
+
+  /** Returns a snapshot of a job or workflow, or null if the ID is malformed or unknown, or it was deleted. */
+  async get(id: string, options: CallOptions = {}): Promise<JobDetails | null> {
+    text(id, 'The ID');
+    checkOptions('get', options, CALL);
+    return getDetails(this.#scopeOf(options), id);
+  }
+
+  /**
+   * Lists jobs and top-level workflows, newest first. It reads pages as you iterate. If nodes are missing, so that the list would be
+   * incomplete, the iteration rejects with `NO_REPLICA_REACHABLE`.
+   *
+   * @example
+   * for await (const job of swim.list({ state: 'failed', namePrefix: 'mail:' })) await swim.retry(job.id);
+   */
+  list(query: JobQuery = {}): AsyncIterableIterator<JobDetails> {
+    checkOptions('list', query, JOB_QUERY);
+    return listJobs(this.#failover, query, this.#namespaceOf(query));
+  }
+
+  /**
+   * Runs a failed or cancelled job or workflow again, with a new set of attempts. Returns false if it is unfinished, has succeeded or is
+   * outdated, which means that it was replaced or cancelled through its key, or that the job in its `after` never succeeded.
+   */
+  async retry(id: string, options: CallOptions = {}): Promise<boolean> {
+    text(id, 'The ID');
+    checkOptions('retry', options, CALL);
+    return retry(this.#scopeOf(options), id);
+  }
+
+  /** Answers a workflow's approval with yes. The first answer stands: after a rejection, this rejects with `ALREADY_ANSWERED`. */
+  approve(id: string, options: ApprovalOptions = {}): Promise<void> {
+    return this.#answer('approve', id, options);
+  }
+
+  /** Answers a workflow's approval with no, so that the waiting task fails with `REJECTED`. The first answer stands. */
+  reject(id: string, options: ApprovalOptions = {}): Promise<void> {
+    return this.#answer('reject', id, options);
   }
 
   /** Sends a signal to a workflow, and returns when the signal is stored. A run that has continued passes it on to its newest run. */
@@ -142,9 +205,29 @@ export class Swim {
     return ![WorkflowState.SUCCEEDED, WorkflowState.PARTIAL, WorkflowState.FAILED].includes(state);
   }
 
-  /** Closes the client's connections when their calls have finished. You need this only to discard a client. Its workers keep running. */
+  /** Cancels the unfinished jobs and workflows that have a key, and returns their IDs. Those that you enqueue afterward still run. */
+  async cancelByKey(key: string, options: CallOptions = {}): Promise<string[]> {
+    text(key, 'The key');
+    checkOptions('cancelByKey', options, CALL);
+    const request = { key, namespace: this.#namespaceOf(options), callId: newCallId(), callIsNew: true };
+    const send = () => this.#failover.call((api, call) => api.cancelByKey(request, call), options.signal);
+    return (await sendInOrder(request, send)).workflowIds;
+  }
+
+  /** Closes the client's connections when their calls have finished. Idle connections also close by themselves. Workers keep running. */
   close(): void {
     this.#failover.close();
+  }
+
+  async #answer(method: 'approve' | 'reject', id: string, options: ApprovalOptions): Promise<void> {
+    checkOptions(method, options, APPROVAL);
+    const { event = 'approval', by, comment, ...rest } = options;
+    const answer = Object.entries({ approved: method === 'approve', by, comment }).filter(([, value]) => value !== undefined);
+    await this.signal(id, event, Object.fromEntries(answer), rest);
+  }
+
+  #scopeOf(options: CallOptions): Scope {
+    return { failover: this.#failover, namespace: this.#namespaceOf(options), signal: options.signal };
   }
 
   #namespaceOf(options: CallOptions): string {
@@ -152,11 +235,13 @@ export class Swim {
   }
 
   #jobOf<Result>(response: SubmitWorkflowResponse, namespace: string, hasOwnKey: boolean): Job<Result> {
-    for (const warning of response.warnings) {
-      if (this.#loggedWarnings.has(warning) || this.#loggedWarnings.size === LOGGED_WARNINGS_MAX) continue;
-      this.#loggedWarnings.add(warning);
-      this.#settings.logger.warn(warning);
-    }
+    for (const warning of response.warnings) this.#warnOnce(warning);
     return new Job(this, response, namespace, hasOwnKey);
+  }
+
+  #warnOnce(warning: string): void {
+    if (this.#loggedWarnings.has(warning) || this.#loggedWarnings.size === LOGGED_WARNINGS_MAX) return;
+    this.#loggedWarnings.add(warning);
+    this.#settings.logger.warn(warning);
   }
 }

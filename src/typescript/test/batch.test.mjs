@@ -11,13 +11,13 @@ const stored = ({ key }) => ({ outcome: { case: 'submitted', value: { workflowId
 const rejected = (status, value) => ({ status, outcome: { case: 'error', value } });
 
 // Returns the keys of each call.
-async function send(entries, answer) {
+async function send(entries, answer, timeoutMs = 30_000) {
   const calls = [];
   const enqueueJobs = async ({ jobs }) => {
     calls.push(jobs.map(({ key }) => key));
     return { answers: jobs.map((job) => answer(job, calls.length)) };
   };
-  await sendBatch({ call: (call) => call({ enqueueJobs }, {}) }, entries);
+  await sendBatch({ call: (call) => call({ enqueueJobs }, {}), timeoutMs }, entries);
   return calls;
 }
 
@@ -42,8 +42,8 @@ test('only the jobs that may still succeed are sent again', async () => {
 test('a job that keeps failing holds back the later jobs with its key', async () => {
   const entries = ['k', 'k', 'other'].map((key) => ({ request: jobRequest('a:b', {}, { key, ifKeyExists: 'replace' }, '') }));
   const busy = rejected(Code.ResourceExhausted, { code: 'BUSY', retryable: true });
-  const calls = await send(entries, (job) => (job === entries[0].request ? busy : stored(job)));
-  assert.deepEqual(calls, [['k'], ['k'], ['k'], ['k'], ['other']]);
+  const calls = await send(entries, (job) => (job === entries[0].request ? busy : stored(job)), 0);
+  assert.deepEqual(calls, [['k'], ['other']]);
   assert.deepEqual(entries.map(({ outcome }) => outcome.workflowId ?? outcome.code), ['BUSY', 'BUSY', 'other']);
 });
 

@@ -6,11 +6,10 @@ import {
 import { retryDelay, type Failover } from '../transport/failover.js';
 import { fromNodeError, isNodeSpecific } from '../transport/failure.js';
 import { sleep } from '../util/waiting.js';
-import { acceptOfferedId } from './call-ids.js';
+import { acceptOfferedId, REPLACEMENTS_MAX } from './call-ids.js';
 
 const JOBS_MAX = 1_000;
 const BYTES_MAX = 2 << 20;
-const ROUNDS_MAX = 4;
 
 /** A job of a batch, with the latest response about it. */
 export interface BatchEntry {
@@ -22,11 +21,13 @@ export interface BatchEntry {
 export async function sendBatch(failover: Failover, entries: readonly BatchEntry[], signal: AbortSignal | undefined): Promise<void> {
   // After a transient failure, later jobs with the same key aren't sent. Repeating the failed job would otherwise replace them.
   const blockedKeys = new Map<string, SwimError>();
+  let retryMs = failover.timeoutMs;
   for (const candidates of split(entries)) {
     for (const entry of candidates) entry.outcome = blockedKeys.get(keyOf(entry));
     const part = candidates.filter(({ outcome }) => !outcome);
     try {
-      if (part.length > 0) await sendPart(failover, part, signal);
+      // Once the retries of a part have used up the time limit, later parts get none.
+      if (part.length > 0 && !await sendPart(failover, part, retryMs, signal)) retryMs = 0;
     } catch (error) {
       if (!(error instanceof SwimError)) throw error;
       // During an outage, each remaining call would only use up another timeout.
@@ -39,7 +40,10 @@ export async function sendBatch(failover: Failover, entries: readonly BatchEntry
   }
 }
 
-async function sendPart(failover: Failover, part: BatchEntry[], signal: AbortSignal | undefined): Promise<void> {
+// Returns false if a job still had a transient failure when the time was up.
+async function sendPart(failover: Failover, part: BatchEntry[], retryMs: number, signal: AbortSignal | undefined): Promise<boolean> {
+  const deadline = performance.now() + retryMs;
+  let isInTime = true;
   for (let round = 1, pending = part; ; round++) {
     const jobs = pending.map(({ request }) => request);
     const { answers } = await failover.call((workflows, options) => workflows.enqueueJobs({ jobs }, options), signal);
@@ -47,12 +51,15 @@ async function sendPart(failover: Failover, part: BatchEntry[], signal: AbortSig
     pending = pending.filter((entry, index) => {
       const outcome = (entry.outcome = outcomeOf(answers[index]));
       if (!(outcome instanceof SwimError)) return false;
-      if (acceptOfferedId(entry.request, outcome)) return true;
-      if (!isNodeSpecific(outcome)) return false;
-      delay = Math.max(delay, retryDelay(round, outcome));
+      const isOffered = acceptOfferedId(entry.request, outcome);
+      if (isOffered && round <= REPLACEMENTS_MAX) return true;
+      if (!isOffered && !(isNodeSpecific(outcome) && outcome.retryable)) return false;
+      const ownDelay = retryDelay(round, outcome);
+      if (performance.now() + ownDelay >= deadline) return (isInTime = false);
+      delay = Math.max(delay, ownDelay);
       return true;
     });
-    if (pending.length === 0 || round === ROUNDS_MAX) return;
+    if (pending.length === 0) return isInTime;
     await sleep(delay, signal);
   }
 }

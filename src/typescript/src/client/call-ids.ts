@@ -3,7 +3,9 @@ import { rejectionOf } from '../transport/failure.js';
 
 // Nodes accept no call from further ahead, so IDs follow a clock that has been set back by more than this.
 const AHEAD_MAX_US = 500_000;
-const REPLACEMENTS_MAX = 3;
+
+/** How often a request is repeated with a call ID that a node has offered. */
+export const REPLACEMENTS_MAX = 3;
 
 let latestUs = 0;
 

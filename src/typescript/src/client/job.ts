@@ -1,6 +1,7 @@
 import type { SubmitWorkflowResponse } from '../generated/swim/v1/workflows_pb.js';
 import type { Swim } from '../swim.js';
-import type { CallOptions, CancelOptions, SignalOptions } from './options.js';
+import type { JobDetails } from './job-details.js';
+import type { ApprovalOptions, CallOptions, CancelOptions, SignalOptions } from './options.js';
 
 /** A job or workflow that the cluster has stored. To use it from another process, pass its `id` to the methods of `Swim`. */
 export class Job<Result = unknown> {
@@ -22,14 +23,14 @@ export class Job<Result = unknown> {
   readonly #swim: Swim;
 
   /** @internal */
-  constructor(swim: Swim, response: SubmitWorkflowResponse, namespace: string, hasOwnKey: boolean) {
+  constructor(swim: Swim, response: Partial<SubmitWorkflowResponse> & { workflowId: string }, namespace: string, hasOwnKey: boolean) {
     this.#swim = swim;
     this.id = response.workflowId;
     this.namespace = namespace || 'default';
     // A generated key exists only if an earlier try of the same call has stored it.
-    this.existing = response.existing && hasOwnKey;
-    this.keyUnconfirmed = response.keyUnconfirmed;
-    this.warnings = response.warnings;
+    this.existing = hasOwnKey && response.existing === true;
+    this.keyUnconfirmed = response.keyUnconfirmed ?? false;
+    this.warnings = response.warnings ?? [];
   }
 
   /** Waits for the result. See {@link Swim.result}. */
@@ -40,6 +41,26 @@ export class Job<Result = unknown> {
   /** Sends a signal. See {@link Swim.signal}. */
   signal(name: string, payload?: unknown, options?: Omit<SignalOptions, 'namespace'>): Promise<void> {
     return this.#swim.signal(this.id, name, payload, { ...options, namespace: this.namespace });
+  }
+
+  /** Approves the workflow. See {@link Swim.approve}. */
+  approve(options?: Omit<ApprovalOptions, 'namespace'>): Promise<void> {
+    return this.#swim.approve(this.id, { ...options, namespace: this.namespace });
+  }
+
+  /** Rejects the workflow's approval. See {@link Swim.reject}. */
+  reject(options?: Omit<ApprovalOptions, 'namespace'>): Promise<void> {
+    return this.#swim.reject(this.id, { ...options, namespace: this.namespace });
+  }
+
+  /** Reads the current state. See {@link Swim.get}. */
+  get(options?: Omit<CallOptions, 'namespace'>): Promise<JobDetails | null> {
+    return this.#swim.get(this.id, { ...options, namespace: this.namespace });
+  }
+
+  /** Runs it again after a failure or cancellation. See {@link Swim.retry}. */
+  retry(options?: Omit<CallOptions, 'namespace'>): Promise<boolean> {
+    return this.#swim.retry(this.id, { ...options, namespace: this.namespace });
   }
 
   /** Requests cancellation. See {@link Swim.cancel}. */

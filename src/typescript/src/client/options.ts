@@ -1,5 +1,6 @@
 import type { Duration } from '../util/duration.js';
 import type { Handler } from '../worker/handler.js';
+import type { JobState } from './job-details.js';
 
 /**
  * What happens if another job or workflow has the key.
@@ -114,6 +115,48 @@ export interface SignalOptions extends CallOptions {
 
   /** The headers for the steps that handle the signal. */
   headers?: Readonly<Record<string, string>> | undefined;
+}
+
+/** The options of an approval or a rejection. */
+export interface ApprovalOptions extends SignalOptions {
+  /** The event that the workflow waits for. The default is `approval`. */
+  event?: string | undefined;
+
+  /** Who has decided. It is stored with the decision. */
+  by?: string | undefined;
+
+  /** A comment to store with the decision. */
+  comment?: string | undefined;
+}
+
+/** Which jobs and workflows to list. They must match every filter that you set. */
+export interface JobQuery extends CallOptions {
+  state?: JobState | undefined;
+
+  /** The beginning of the name of the handler or workflow, such as `mail:`. */
+  namePrefix?: string | undefined;
+
+  /** The key. All stored jobs with that key match. */
+  key?: string | undefined;
+
+  /** A text that occurs in an argument value, a header, the key, a label or the name, in any letter case. */
+  search?: string | undefined;
+
+  /** An error code, or a part of an error message, in any letter case. */
+  error?: string | undefined;
+
+  /** The labels that a job must have. */
+  labels?: Readonly<Record<string, string>> | undefined;
+
+  enqueuedSince?: Date | undefined;
+  enqueuedBefore?: Date | undefined;
+  finishedSince?: Date | undefined;
+  finishedBefore?: Date | undefined;
+  dueSince?: Date | undefined;
+  dueBefore?: Date | undefined;
+
+  /** How many jobs each call reads, from 1 to 1,000. The default is 100. It doesn't limit the list. */
+  pageSize?: number | undefined;
 }
 
 /** The options of a cancellation. */

@@ -1,9 +1,11 @@
 import { JobFailedError, SwimError } from '../errors.js';
 import { TaskState, WorkflowState, type Task, type Workflow } from '../generated/swim/v1/workflows_pb.js';
 import { retryDelay, type Failover } from '../transport/failover.js';
+import { hasCode, isTransient } from '../transport/failure.js';
 import { parseJson } from '../util/json.js';
 import { Semaphore } from '../util/semaphore.js';
 import { sleep } from '../util/waiting.js';
+import { firstTaskIn, laterRunOf, PAGE_SIZE } from './runs.js';
 
 // A wait is short, so that it soon fails over from a node that has stopped responding.
 const WAIT_MS = 5_000;
@@ -12,9 +14,6 @@ const WAIT_MS = 5_000;
 const WAITS_MAX = 128;
 const SHARED_WAIT_MS = 250;
 
-// How long a wait continues while no node responds.
-const OUTAGE_MAX_MS = 15_000;
-const PAGE_SIZE = 100;
 const MASKED = "The value has sensitive members, which the node has masked. Reading them needs the grant 'reveal', or the role submit.";
 
 const UNSUCCESSFUL: Partial<Record<WorkflowState, JobFailedError['state']>> = {
@@ -26,28 +25,42 @@ const UNSUCCESSFUL: Partial<Record<WorkflowState, JobFailedError['state']>> = {
 /** Waits for the results of jobs and workflows. */
 export class Results {
   readonly #failover: Failover;
+  readonly #warn: (warning: string) => void;
   readonly #waits = new Semaphore(WAITS_MAX);
 
-  constructor(failover: Failover) {
+  constructor(failover: Failover, warn: (warning: string) => void) {
     this.#failover = failover;
+    this.#warn = warn;
   }
 
   async waitFor(id: string, namespace: string, signal: AbortSignal | undefined): Promise<unknown> {
-    for (let runId = id; ;) {
-      const workflow = await this.#poll(runId, namespace, signal);
+    const deleted = new Set<string>();
+    for (let runId = id, firstId = ''; ;) {
+      let workflow;
+      try {
+        workflow = await this.#poll(runId, namespace, signal);
+      } catch (error) {
+        // A run in the middle of a chain can be deleted at any time. The first run is kept, and knows the newest.
+        if (!hasCode(error, 'COLLECTED', 'NOT_FOUND') || firstId === '' || deleted.has(runId)) throw error;
+        deleted.add(runId);
+        runId = firstId;
+        continue;
+      }
+
       const state = UNSUCCESSFUL[workflow.state];
-      if (state) throw failureOf(workflow, state, await this.#firstFailedTask(workflow, namespace, signal));
+      const scope = { failover: this.#failover, namespace, signal };
+      if (state) throw failureOf(workflow, state, await firstTaskIn(scope, workflow, TaskState.FAILED));
 
       // The response is about a later run if the workflow has continued as a new one.
       runId = workflow.workflowId || runId;
+      if (workflow.chain?.followed) firstId = workflow.chain.firstId;
       if (workflow.state !== WorkflowState.SUCCEEDED) continue;
       if (!workflow.chain?.followed || workflow.chain.nextId === '') return outputOf(workflow);
-      runId = workflow.chain.nextId;
+      runId = laterRunOf(workflow);
     }
   }
 
   async #poll(workflowId: string, namespace: string, signal: AbortSignal | undefined): Promise<Workflow> {
-    let failingSince: number | undefined;
     for (let failures = 1; ; failures++) {
       try {
         return await this.#waits.run(() => {
@@ -56,22 +69,11 @@ export class Results {
           return this.#failover.poll((workflows, options) => workflows.getWorkflow(request, options), waitMs, signal);
         }, signal);
       } catch (error) {
-        failingSince ??= performance.now();
-        if (!(error instanceof SwimError) || !error.retryable || performance.now() - failingSince >= OUTAGE_MAX_MS) throw error;
+        signal?.throwIfAborted();
+        if (!(error instanceof SwimError) || !isTransient(error)) throw error;
+        this.#warn(`A result can't be read at the moment, so the wait continues. ${error.message}`);
         await sleep(retryDelay(failures, error), signal);
       }
-    }
-  }
-
-  async #firstFailedTask(workflow: Workflow, namespace: string, signal: AbortSignal | undefined): Promise<Task | undefined> {
-    let first: Task | undefined;
-    for (let page = workflow; ;) {
-      for (const task of page.tasks) {
-        if (task.state === TaskState.FAILED && (!first || task.finishedUnixMs < first.finishedUnixMs)) first = task;
-      }
-      if (page.nextPageToken === '') return first;
-      const request = { workflowId: workflow.workflowId, namespace, pageSize: 10_000, pageToken: page.nextPageToken };
-      page = await this.#failover.call((workflows, options) => workflows.getWorkflow(request, options), signal);
     }
   }
 }

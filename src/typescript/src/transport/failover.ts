@@ -4,10 +4,13 @@ import { backoff, sleep } from '../util/waiting.js';
 import type { Address } from './address.js';
 import type { Credentials } from './credentials.js';
 import { Endpoint, type Call } from './endpoint.js';
-import { isNodeSpecific, rejectionOf, retryAfterMs, unreachable } from './failure.js';
+import { isNodeSpecific, isTransient, rejectionOf, retryAfterMs, unreachable } from './failure.js';
 
-const ROUNDS_MAX = 4;
+// The time that a node has to respond. It doubles whenever that node has used it up.
 const FIRST_TRY_MS = 5_000;
+
+// A try with less time than this would hide the real cause behind a timeout.
+const LAST_TRY_MS = 250;
 
 // A node allows a token 512 concurrent calls, which the token's other processes need too.
 const CALLS_MAX = 64;
@@ -19,61 +22,96 @@ export function retryDelay(failures: number, error: SwimError): number {
 
 /**
  * Makes calls with failover. A call starts at the node that responded last, and tries the others for as long as the failures are specific
- * to a node. It then waits and starts another round, until its time or its rounds are used up. Every request must be safe to repeat.
+ * to a node. It then waits and starts another round, until its time is used up or no failure is transient. Every request must be safe to
+ * repeat.
  */
 export class Failover {
+  readonly timeoutMs: number;
   readonly #endpoints: readonly Endpoint[];
-  readonly #timeoutMs: number;
   readonly #calls = new Semaphore(CALLS_MAX);
   #preferred = 0;
 
+  // The error of the last call that has used up its time, unless a call has succeeded since.
+  #outage: SwimError | undefined;
+
   constructor(addresses: readonly Address[], credentials: Credentials, timeoutMs: number) {
     this.#endpoints = addresses.map((address) => new Endpoint(address, credentials));
-    this.#timeoutMs = timeoutMs;
+    this.timeoutMs = timeoutMs;
   }
 
   /** Makes a call that a node answers immediately. */
   call<T>(call: Call<T>, signal: AbortSignal | undefined): Promise<T> {
-    return this.#calls.run(() => this.poll(call, 0, signal), signal);
+    const deadline = performance.now() + this.timeoutMs;
+    return this.#calls.run(() => {
+      // The wait for a turn counts only during an outage. A burst of calls doesn't time out, and doesn't outlast the time limit either.
+      if (!this.#outage) return this.poll(call, 0, signal);
+      return deadline - performance.now() < Math.min(LAST_TRY_MS, this.timeoutMs / 2)
+        ? Promise.reject(this.#outage)
+        : this.#send(call, 0, deadline, signal);
+    }, signal);
   }
 
   /** Makes a call that asks the node to wait for up to `waitMs`. The caller must limit how many of these run at the same time. */
-  async poll<T>(call: Call<T>, waitMs: number, signal: AbortSignal | undefined): Promise<T> {
-    const deadline = performance.now() + this.#timeoutMs + waitMs;
-    const remaining = () => deadline - performance.now();
-    let failure: SwimError | undefined;
-    for (let round = 1; ; round++) {
-      const order = [...this.#endpoints.slice(this.#preferred), ...this.#endpoints.slice(0, this.#preferred)];
-      for (const endpoint of order) {
-        signal?.throwIfAborted();
-        if (failure && remaining() <= 0) break;
-        try {
-          const response = await endpoint.call(call, Math.min(FIRST_TRY_MS * 2 ** (round - 1) + waitMs, remaining()), signal);
-          this.#preferred = this.#endpoints.indexOf(endpoint);
-          return response;
-        } catch (error) {
-          signal?.throwIfAborted();
-          if (!(error instanceof SwimError) || !isNodeSpecific(error)) throw error;
-          if (!failure || rankOf(error) >= rankOf(failure)) failure = error;
-          if (this.#endpoints[this.#preferred] === endpoint) this.#preferred = (this.#preferred + 1) % this.#endpoints.length;
-        }
-      }
-
-      if (!failure) throw new Error('A client needs at least one address.');
-      const delay = retryDelay(round, failure);
-      if (round === ROUNDS_MAX || delay >= remaining()) throw this.#summarize(failure);
-      await sleep(delay, signal);
-    }
+  poll<T>(call: Call<T>, waitMs: number, signal: AbortSignal | undefined): Promise<T> {
+    return this.#send(call, waitMs, performance.now() + this.timeoutMs + waitMs, signal);
   }
 
   close(): void {
     for (const endpoint of this.#endpoints) endpoint.close();
   }
 
-  #summarize(failure: SwimError): SwimError {
+  async #send<T>(call: Call<T>, waitMs: number, deadline: number, signal: AbortSignal | undefined): Promise<T> {
+    const remaining = () => deadline - performance.now();
+    const failures = new Map<Endpoint, Failure>();
+    for (let round = 1; ; round++) {
+      const order = [...this.#endpoints.slice(this.#preferred), ...this.#endpoints.slice(0, this.#preferred)];
+      for (const endpoint of order) {
+        signal?.throwIfAborted();
+        if (failures.size > 0 && remaining() <= 0) break;
+        const earlier = failures.get(endpoint);
+        try {
+          const response = await endpoint.call(call, Math.min(FIRST_TRY_MS * 2 ** (earlier?.timeouts ?? 0) + waitMs, remaining()), signal);
+          this.#preferred = this.#endpoints.indexOf(endpoint);
+          this.#outage = undefined;
+          return response;
+        } catch (error) {
+          signal?.throwIfAborted();
+          if (!(error instanceof SwimError) || !isNodeSpecific(error)) throw error;
+          failures.set(endpoint, failureAfter(earlier, error));
+          if (this.#endpoints[this.#preferred] === endpoint) this.#preferred = (this.#preferred + 1) % this.#endpoints.length;
+        }
+      }
+
+      const errors = [...failures.values()].map(({ error }) => error);
+      const failure = this.#summarize(errors);
+      if (!errors.some(isTransient)) throw failure;
+      const spare = remaining() - LAST_TRY_MS;
+      if (spare <= retryAfterMs(failure)) throw this.#outage = failure;
+      await sleep(Math.min(retryDelay(round, failure), spare), signal);
+    }
+  }
+
+  #summarize(errors: readonly SwimError[]): SwimError {
+    const failure = errors.reduce((best, error) => (rankOf(error) >= rankOf(best) ? error : best));
     if (failure.code !== 'UNREACHABLE') return failure;
     return unreachable({ text: this.#endpoints.map(({ address }) => address.text).join(', ') }, failure.cause);
   }
+}
+
+/** How the tries of one call have failed at one node. */
+interface Failure {
+  readonly error: SwimError;
+  readonly timeouts: number;
+
+  /** The last error that wasn't a timeout. */
+  readonly cause: SwimError | undefined;
+}
+
+function failureAfter(earlier: Failure | undefined, error: SwimError): Failure {
+  const { timeouts = 0, cause } = earlier ?? {};
+  if (error.code !== 'TIMEOUT') return { error, timeouts, cause: error };
+  const message = `${error.message} An earlier try failed with ${cause?.code ?? ''}: ${cause?.message ?? ''}`;
+  return { error: cause ? new SwimError(error.code, message, { retryable: true, cause }) : error, timeouts: timeouts + 1, cause };
 }
 
 // Of the failures of one call, the application gets the one that says the most about the cause.

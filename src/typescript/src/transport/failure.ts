@@ -28,6 +28,25 @@ export function isNodeSpecific(error: SwimError): boolean {
   return status === Code.Unavailable || status === Code.DeadlineExceeded || OVERLOADED.includes(error.code);
 }
 
+/** Returns true if the failure may pass by itself. A server that has presented the wrong certificate will present it again. */
+export function isTransient(error: SwimError): boolean {
+  return error.retryable && error.code !== 'TLS_FAILED';
+}
+
+export function hasCode(error: unknown, ...codes: string[]): boolean {
+  return error instanceof SwimError && codes.includes(error.code);
+}
+
+/** Returns null if the nodes have confirmed that what the call asks for doesn't exist. Too few responses remain an error. */
+export async function unlessMissing<T>(call: Promise<T>): Promise<T | null> {
+  try {
+    return await call;
+  } catch (error) {
+    if (rejectionOf(error)?.status === Code.NotFound) return null;
+    throw error;
+  }
+}
+
 /** Returns how long the node has asked the caller to wait. */
 export function retryAfterMs(error: SwimError): number {
   return Number(rejectionOf(error)?.error?.retryAfterMs ?? 0);

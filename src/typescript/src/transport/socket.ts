@@ -42,7 +42,9 @@ async function secure(tcp: Socket, address: Address, { key, pin }: Token): Promi
   try {
     await waitFor(socket, 'secureConnect', HANDSHAKE_TIMEOUT_MS);
   } catch (error) {
-    throw failed('it does not respond with TLS. The node runs without TLS or is restarting, or that is not its gRPC port', error);
+    // A node that is starting or stopping cuts the connection. Only a response that isn't TLS shows a lasting mismatch.
+    if (!String((error as NodeJS.ErrnoException).code).startsWith('ERR_SSL_')) throw unreachable(address, error);
+    throw failed('it does not respond with TLS. The node runs without TLS, or that is not its gRPC port', error);
   }
 
   try {
