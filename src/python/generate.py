@@ -9,7 +9,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 TARGET = HERE / "src/swim_orchestrator/_descriptor.py"
-PROTOS = ["swim/v1/workers.proto", "swim/v1/workflows.proto"]
+PROTOS = ["swim/v1/schedules.proto", "swim/v1/workers.proto", "swim/v1/workflows.proto"]
 TEMPLATE = '''"""The API's messages as a FileDescriptorSet in Base64. Don't edit this file: run generate.py."""
 
 DESCRIPTOR_SET = """

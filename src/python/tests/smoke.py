@@ -3,13 +3,19 @@
 import asyncio
 import importlib.metadata
 import os
+import secrets
 import signal
+from collections.abc import Callable
 from dataclasses import dataclass
+from datetime import UTC
 from decimal import Decimal
 from pathlib import Path
 
 import swim_orchestrator
-from swim_orchestrator import AsyncSwim, Context, JobRequest, PermanentError, Swim, WorkflowFailedError, handler
+from swim_orchestrator import AsyncSwim, Context, JobRequest, PermanentError, Swim, SwimError, WorkflowFailedError, handler
+
+# The node outlives one run of this file.
+RUN = secrets.token_hex(4)
 
 
 @dataclass
@@ -35,6 +41,11 @@ async def use_asyncio() -> None:
         worker = asyncio.create_task(swim.worker([double]).run_async())
         jobs = await swim.enqueue_many(JobRequest(double.bind(number)) for number in range(5))
         assert await asyncio.gather(*(job.result() for job in jobs)) == [0, 2, 4, 6, 8]
+        await swim.schedules.set(f"double-{RUN}", "@never", double.bind(4))
+        run = await swim.schedules.trigger(f"double-{RUN}")
+        assert await run.result() == 8
+        assert [job.id async for job in swim.list(labels={"schedule": f"double-{RUN}"})] == [run.id]
+        assert await swim.find("unknown") is None and not await run.retry()
         worker.cancel()
         await asyncio.wait([worker])
         assert worker.cancelled()
@@ -61,6 +72,70 @@ def use_blocking_calls(swim: Swim) -> None:
         assert error.state == "CANCELLED", error
 
 
+repaired: list[bool] = []
+
+
+@handler("smoke:fragile")
+def fragile(job: Context, order: int) -> int:
+    if not repaired:
+        raise PermanentError("Broken.", code="BROKEN")
+    return order
+
+
+@handler("smoke:describe")
+def describe(job: Context, order_id: int, text: str) -> list[object]:
+    return [order_id, text, job.headers.get("tenant"), job.is_last_attempt]
+
+
+def code_of(call: Callable[[], object]) -> str:
+    try:
+        call()
+    except SwimError as error:
+        return error.code
+    raise AssertionError("The call has succeeded.")
+
+
+def manage_jobs(swim: Swim) -> None:
+    job = swim.enqueue(fragile.bind(7), key=RUN, labels={"run": RUN})
+    assert code_of(job.result) == "BROKEN"
+    found = swim.find(RUN)
+    assert found and (details := found.get())
+    assert (details.id, details.state, details.key, details.error_code) == (job.id, "failed", RUN, "BROKEN"), details
+    assert list(swim.list(state="failed", labels={"run": RUN}, enqueued_since=details.enqueued_at)) == [details]
+    repaired.append(True)
+    assert swim.retry(details) and found.result() == 7 and not found.retry()
+    assert swim.find("unknown") is swim.get("f" * 32) is swim.get("malformed") is None
+
+    jobs = swim.enqueue_many(JobRequest(fragile.bind(n), key=f"{RUN}-{n}", delay="1h", labels={"page": RUN}) for n in range(3))
+    assert sorted(job.id for job in swim.list(labels={"page": RUN}, page_size=2)) == sorted(job.id for job in jobs)
+    assert swim.cancel_by_key(f"{RUN}-0") == [jobs[0].id] and code_of(jobs[0].result) == "CANCELLED"
+    assert not jobs[0].retry() and not jobs[1].retry()
+
+    document = {"tasks": [{"id": "wait", "wait_for": {"event": "approval"}}], "output": "$OUTPUT[wait]"}
+    approved, rejected = swim.submit(document), swim.submit(document)
+    approved.approve(by="ada")
+    rejected.reject(comment="Too expensive.")
+    assert approved.result() == {"approved": True, "by": "ada"} and code_of(rejected.result) == "REJECTED"
+
+
+def manage_schedules(swim: Swim) -> None:
+    schedules, call = swim.schedules, describe.bind(2**70, "$INPUT")
+    saved = schedules.set(RUN, "0 7 1 1 *", call, zone="Europe/Berlin", headers={"tenant": "a"}, attempts=1, catch_up_window="2h")
+    assert saved.next_run_at and saved.next_run_at.astimezone(UTC).hour == 6, saved
+    assert schedules.trigger(RUN).result() == [2**70, "$INPUT", "a", True]
+    assert code_of(lambda: schedules.set(RUN, "@never", call)) == "SCHEDULE_HEADERS_DIFFER"
+    schedules.pause(RUN)
+    assert schedules.set(RUN, "@never", call, headers={"tenant": None}).paused
+    assert schedules.trigger(RUN).result() == [2**70, "$INPUT", None, False]
+    schedules.resume(RUN)
+    assert [each.paused for each in schedules.list(RUN)] == [False]
+
+    document = {"tasks": [{"id": "a", "tool": "smoke:fragile", "arguments": {"order": "$INPUT"}}], "output": "$OUTPUT[a]"}
+    schedules.set_workflow(RUN, "@never", document, 3)
+    assert schedules.trigger(RUN).result() == 3
+    assert schedules.delete(RUN) and not schedules.delete(RUN) and schedules.get(RUN) is None
+
+
 @handler("smoke:interrupt")
 def interrupt(job: Context) -> str:
     os.kill(os.getpid(), signal.SIGINT)
@@ -72,8 +147,10 @@ assert package.parent.name == "site-packages" and (package / "py.typed").exists(
 assert importlib.metadata.version("swim-orchestrator") == swim_orchestrator.__version__ == os.environ["EXPECTED_VERSION"]
 
 with Swim() as client:
-    with client.worker([charge]):
+    with client.worker([charge, describe, fragile]):
         use_blocking_calls(client)
+        manage_jobs(client)
+        manage_schedules(client)
     last = client.enqueue(interrupt)
     client.worker([interrupt]).run()
     assert last.result() == "finished"

@@ -23,7 +23,14 @@ const spin = handler('test:spin', (_, job) => {
   job.signal.throwIfAborted();
 });
 
-const worker = await swim.worker([echo, decline, spin]).start();
+let isRepaired = false;
+const fragile = handler('test:fragile', () => {
+  if (!isRepaired) throw new PermanentError('Broken.', { code: 'BROKEN' });
+  return 'repaired';
+});
+const describe = handler('test:describe', (args, job) => ({ args, tenant: job.headers.tenant ?? null, isLast: job.isLastAttempt }));
+
+const worker = await swim.worker([echo, decline, spin, fragile, describe]).start();
 after(() => worker.stop());
 
 function runProgram(code) {
@@ -62,6 +69,65 @@ test('a wait can be aborted, and a job can be cancelled', async () => {
   await assert.rejects(job.result(), { state: 'cancelled' });
 });
 
+test('a failed job is found, read, listed and retried', async () => {
+  const job = await swim.enqueue(fragile, { order: 7 }, { key: 'fragile', labels: { team: 'a' } });
+  await assert.rejects(job.result(), { code: 'BROKEN' });
+  const found = await swim.find('fragile');
+  const details = await found.get();
+  const { id, state, key, errorCode, argumentSummary, finishedAt } = details;
+  assert.deepEqual([id, state, key, errorCode, argumentSummary], [job.id, 'failed', 'fragile', 'BROKEN', 'order: 7']);
+  assert.ok(finishedAt instanceof Date);
+  assert.deepEqual(await Array.fromAsync(swim.list({ state: 'failed', labels: { team: 'a' } })), [details]);
+  isRepaired = true;
+  assert.equal(await found.retry(), true);
+  assert.equal(await found.result(), 'repaired');
+  assert.equal(await found.retry(), false);
+  assert.deepEqual([await swim.find('unknown'), await swim.get('f'.repeat(32)), await swim.get('malformed')], [null, null, null]);
+});
+
+test('a list has all pages, and a job that was cancelled by its key is not retried', async () => {
+  const options = (key) => ({ key, delay: '1h', labels: { list: 'pages' } });
+  const jobs = await swim.enqueueMany(['a', 'b', 'c'].map((key) => ({ handler: echo, options: options(`page-${key}`) })));
+  const listed = await Array.fromAsync(swim.list({ labels: { list: 'pages' }, pageSize: 2 }));
+  assert.deepEqual(listed.map(({ id }) => id).sort(), jobs.map(({ id }) => id).sort());
+  assert.equal(await jobs[0].retry(), false);
+  assert.deepEqual(await swim.cancelByKey('page-a'), [jobs[0].id]);
+  await assert.rejects(jobs[0].result(), { state: 'cancelled' });
+  assert.equal(await jobs[0].retry(), false);
+});
+
+test('a workflow is approved or rejected', async () => {
+  const document = { tasks: [{ id: 'wait', wait_for: { event: 'approval' } }], output: '$OUTPUT[wait]' };
+  const [approved, rejected] = [await swim.submit(document), await swim.submit(document)];
+  await approved.approve({ by: 'ada' });
+  await rejected.reject({ comment: 'Too expensive.' });
+  assert.deepEqual(await approved.result(), { approved: true, by: 'ada' });
+  await assert.rejects(rejected.result(), { code: 'REJECTED' });
+});
+
+test('a schedule runs a job with its arguments, headers and settings', async () => {
+  const { schedules } = swim;
+  const args = { plain: '$INPUT', "it's ${{ é }}\\": 2n ** 70n, order_id: [0.1] };
+  const options = { zone: 'Europe/Berlin', headers: { tenant: 'a' }, attempts: 1, overlap: 'cancelRunning', jitter: '1s' };
+  const saved = await schedules.set('yearly', '0 7 1 1 *', describe, args, options);
+  assert.deepEqual([saved.jobName, saved.nextRunAt.getUTCHours()], ['test:describe', 6]);
+  assert.deepEqual(await (await schedules.trigger('yearly')).result(), { args, tenant: 'a', isLast: true });
+
+  await assert.rejects(schedules.set('yearly', '@never', describe, 7), { code: 'SCHEDULE_HEADERS_DIFFER' });
+  await schedules.pause('yearly');
+  assert.equal((await schedules.set('yearly', '@never', describe, 7, { headers: { tenant: null } })).paused, true);
+  assert.deepEqual(await (await schedules.trigger('yearly')).result(), { args: 7, tenant: null, isLast: false });
+  await schedules.resume('yearly');
+  assert.equal((await schedules.get('yearly')).paused, false);
+
+  const document = { tasks: [{ id: 'echo', tool: 'test:echo', arguments: { month: '$INPUT' } }], output: '$OUTPUT[echo]' };
+  await schedules.setWorkflow('report', '@never', document, { input: 3 });
+  assert.deepEqual(await (await schedules.trigger('report')).result(), { month: 3 });
+  assert.deepEqual((await schedules.list()).map(({ name }) => name), ['report', 'yearly']);
+  assert.deepEqual([await schedules.delete('report'), await schedules.delete('report')], [true, false]);
+  assert.equal(await schedules.get('report'), null);
+});
+
 test('a handler that blocks the event loop sees its cancellation', async () => {
   const reason = new Promise((resolve) => (spinEnded = resolve));
   await swim.enqueue(spin, {}, { delay: '1s' });
@@ -90,5 +156,6 @@ test('jobs finish although a node is killed', async () => {
   process.kill(Number(FIRST_NODE_PID), 'SIGKILL');
   const later = await Promise.all(values.slice(200).map(async (value) => (await swim.enqueue(echo, value)).result()));
   assert.deepEqual([...await results, ...later], values);
-  await assert.rejects(new Swim({ servers: FIRST_NODE }).enqueue(echo), { code: 'UNREACHABLE', message: new RegExp(FIRST_NODE) });
+  const impatient = new Swim({ servers: FIRST_NODE, callTimeout: '1s' });
+  await assert.rejects(impatient.enqueue(echo), { code: 'UNREACHABLE', message: new RegExp(FIRST_NODE) });
 });

@@ -5,12 +5,13 @@ without an event loop.
 """
 
 import asyncio
+import itertools
 import logging
 import threading
 import time
 from collections import Counter
-from collections.abc import Coroutine
-from typing import Any, TypeVar
+from collections.abc import Callable, Coroutine
+from typing import Any, NamedTuple, TypeVar
 
 from ._durations import backoff
 from ._errors import SwimError
@@ -22,11 +23,16 @@ from ._trust import unreachable
 
 T = TypeVar("T")
 
-ROUNDS_MAX = 4
 CONNECTION_CODES = ("UNREACHABLE", "TIMEOUT", "TLS_FAILED")
 
-# The seconds that a node has to answer in the first round. The time doubles with each round.
+# The seconds that a node has to answer. The time doubles whenever that node has used it up.
 _SERVER_TIMEOUT = 5.0
+
+# A try with fewer seconds than this would hide the real cause behind a timeout.
+_LAST_TRY = 0.25
+
+# A NAT or firewall silently forgets an idle connection, and the next call on it would hang. Connecting again is much faster.
+_IDLE_MAX = 20.0
 
 _log = logging.getLogger(__package__)
 
@@ -41,6 +47,11 @@ def run_blocking(operation: Coroutine[Any, Any, T]) -> T:
     raise AssertionError("A blocking operation has suspended.")
 
 
+def is_transient(error: SwimError) -> bool:
+    """Returns True if the failure may pass by itself. A server that has presented the wrong certificate will present it again."""
+    return error.retryable and error.code != "TLS_FAILED"
+
+
 class _Server:
     """Shares one channel to a node between calls. After a failure, the channel is replaced, so that trust is established again."""
 
@@ -51,11 +62,14 @@ class _Server:
         self._channel: Channel | None = None
         self._users: Counter[Channel] = Counter()
         self._failure: tuple[float, SwimError] | None = None
+        # This is wall-clock time, because the monotonic clock may stop while a serverless function is frozen.
+        self._used_at = 0.0
 
     def borrow(self, token: Token | None) -> Channel | None:
-        """Returns the open channel if it was verified for this token's root. Pass it to `release` afterward."""
+        """Returns the open channel if it was recently used, and verified for this token's root. Pass it to `release` afterward."""
         with self._lock:
-            if self._channel is None or self._channel.pin != (token.pin if token else None):
+            is_stale = abs(time.time() - self._used_at) > _IDLE_MAX
+            if self._channel is None or is_stale or self._channel.pin != (token.pin if token else None):
                 return None
             self._users[self._channel] += 1
             return self._channel
@@ -77,6 +91,8 @@ class _Server:
     def release(self, channel: Channel, is_broken: bool) -> None:
         with self._lock:
             self._users[channel] -= 1
+            if channel is self._channel:
+                self._used_at = time.time()
             if is_broken and channel is self._channel:
                 self._channel = None
         self._close_unused()
@@ -84,7 +100,7 @@ class _Server:
     def replace(self, channel: Channel | None) -> None:
         """Calls in progress finish on the previous channel."""
         with self._lock:
-            self._channel = channel
+            self._channel, self._used_at = channel, time.time()
             if channel:
                 self._users[channel] = 0
         self._close_unused()
@@ -116,35 +132,49 @@ class Caller:
         self._current = 0
         self._is_closed = False
 
-    async def call(self, method: str, request: Message, *, wait: float = 0, timeout: float | None = None) -> Message:
-        """Makes a call that is safe to repeat. `wait` is how long the node may hold the call, in addition to the timeout."""
+    async def call(
+        self,
+        method: str,
+        request: Message,
+        *,
+        wait: float = 0,
+        timeout: float | None = None,
+        check: Callable[[Message], None] | None = None,
+    ) -> Message:
+        """Makes a call that is safe to repeat, until its time is used up or no failure is transient.
+
+        `wait` is how long the node may hold the call, in addition to the timeout. `check` can reject a response by raising SwimError.
+        """
         deadline = time.monotonic() + (self.timeout if timeout is None else timeout) + wait
-        failures: dict[Address, SwimError] = {}
-        for round_number in range(1, ROUNDS_MAX + 1):
+        failures: dict[Address, _Failure] = {}
+        for round_number in itertools.count(1):
             first = self._current
             for step in range(len(self._servers)):
                 index = (first + step) % len(self._servers)
                 server = self._servers[index]
-                try_deadline = min(deadline, time.monotonic() + _SERVER_TIMEOUT * 2 ** (round_number - 1) + wait)
+                earlier = failures.get(server.address)
+                try_deadline = min(deadline, time.monotonic() + _SERVER_TIMEOUT * 2 ** (earlier.timeouts if earlier else 0) + wait)
                 try:
                     response = await self._try(server, method, request, try_deadline)
+                    if check:
+                        check(response)
                 except SwimError as error:
                     if not error._is_server_specific:
                         raise
                     _log.debug("%s failed at %s: %s", method, server.address, error)
-                    if server.address not in failures or _rank(error) >= _rank(failures[server.address]):
-                        failures[server.address] = error
+                    failures[server.address] = _failure_after(earlier, error)
                     self._current = (index + 1) % len(self._servers)
                     if time.monotonic() >= deadline:
                         break
                 else:
                     self._current = index
                     return response
-            failure = _summarize(list(failures.values()))
-            pause = max(backoff(round_number, 0.1, 2), failure.retry_after)
-            if round_number == ROUNDS_MAX or not failure.retryable or time.monotonic() + pause >= deadline:
+            errors = [each.error for each in failures.values()]
+            failure = _summarize(errors)
+            spare = deadline - time.monotonic() - _LAST_TRY
+            if spare <= failure.retry_after or not any(map(is_transient, errors)):
                 break
-            await self.sleep(pause)
+            await self.sleep(min(spare, max(backoff(round_number, 0.1, 2), failure.retry_after)))
         raise failure
 
     async def sleep(self, seconds: float) -> None:
@@ -181,6 +211,23 @@ class Caller:
             raise
         finally:
             server.release(channel, is_broken)
+
+
+class _Failure(NamedTuple):
+    """How the tries of one call have failed at one node. `cause` is the last error that wasn't a timeout."""
+
+    error: SwimError
+    timeouts: int
+    cause: SwimError | None
+
+
+def _failure_after(earlier: _Failure | None, error: SwimError) -> _Failure:
+    timeouts, cause = (earlier.timeouts, earlier.cause) if earlier else (0, None)
+    if error.code != "TIMEOUT":
+        return _Failure(error, timeouts, error)
+    if cause:
+        error = SwimError(error.code, f"{error.message} An earlier try failed with {cause}", retryable=True)
+    return _Failure(error, timeouts + 1, cause)
 
 
 def _rank(error: SwimError) -> int:

@@ -26,22 +26,42 @@ def _message(name: str) -> Any:
     return _class_of(_pool.FindMessageTypeByName(f"swim.v1.{name}"))
 
 
+CancelByKeyRequest = _message("CancelByKeyRequest")
 CancelWorkflowRequest = _message("CancelWorkflowRequest")
+CreateScheduleRequest = _message("CreateScheduleRequest")
 EnqueueJobRequest = _message("EnqueueJobRequest")
 EnqueueJobsRequest = _message("EnqueueJobsRequest")
+FindWorkflowRequest = _message("FindWorkflowRequest")
 GetWorkflowRequest = _message("GetWorkflowRequest")
+ListDeclarationsRequest = _message("ListDeclarationsRequest")
+ListSchedulesRequest = _message("ListSchedulesRequest")
+ListWorkflowsRequest = _message("ListWorkflowsRequest")
 NodeMessage = _message("NodeMessage")
+RetryWorkflowRequest = _message("RetryWorkflowRequest")
+ScheduleRequest = _message("ScheduleRequest")
 SignalWorkflowRequest = _message("SignalWorkflowRequest")
 SubmitWorkflowRequest = _message("SubmitWorkflowRequest")
+TriggerScheduleRequest = _message("TriggerScheduleRequest")
 WorkerHello = _message("WorkerHello")
 WorkerMessage = _message("WorkerMessage")
 WorkerTask = _message("WorkerTask")
 _Error = _message("Error")
 
+_METHODS = {
+    method.name: method
+    for service in ("Schedules", "Workers", "Workflows")
+    for method in _pool.FindServiceByName(f"swim.v1.{service}").methods
+}
+
+
+def path_of(method: str) -> str:
+    """Returns the gRPC path of a method of any service."""
+    return f"/{_METHODS[method].containing_service.full_name}/{method}"
+
 
 def response_class(method: str) -> Any:
-    """Returns the class of the response to a method of the Workflows service."""
-    return _class_of(_pool.FindServiceByName("swim.v1.Workflows").methods_by_name[method].output_type)
+    """Returns the class of the response to a method of any service."""
+    return _class_of(_METHODS[method].output_type)
 
 
 def parse_error(data: bytes) -> Message | None:
@@ -52,7 +72,7 @@ def parse_error(data: bytes) -> Message | None:
         return None
 
 
-def state_of(message: Message) -> str:
-    """Returns the state of a workflow or task without its prefix, such as SUCCEEDED."""
-    value = message.DESCRIPTOR.fields_by_name["state"].enum_type.values_by_number.get(message.state)
-    return str(value.name).partition("_STATE_")[2] if value else "UNSPECIFIED"
+def state_of(message: Message, field: str = "state") -> str:
+    """Returns the state of a workflow or task, or another enum field, without its prefix, such as SUCCEEDED."""
+    value = message.DESCRIPTOR.fields_by_name[field].enum_type.values_by_number.get(getattr(message, field))
+    return str(value.name).partition(f"_{field.upper()}_")[2] if value else "UNSPECIFIED"

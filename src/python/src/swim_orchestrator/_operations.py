@@ -3,19 +3,23 @@
 import logging
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, TypeVar
+from typing import Any, TypeAlias, TypeVar
 
-from ._batches import accept_call_id, enqueue_all
+from ._batches import REPLACEMENTS_MAX, accept_call_id, enqueue_all
+from ._checks import check_text
+from ._details import JobDetails
 from ._documents import Document
 from ._durations import Duration, to_milliseconds
 from ._errors import BatchError, SwimError
-from ._failover import ROUNDS_MAX, Caller
+from ._failover import Caller
 from ._handler import Handler
 from ._json_reader import read_json
 from ._json_writer import write_json
-from ._messages import CancelWorkflowRequest, Message, SignalWorkflowRequest
-from ._requests import JobRequest, new_key, submit_request
+from ._messages import CancelByKeyRequest, CancelWorkflowRequest, FindWorkflowRequest, Message, SignalWorkflowRequest
+from ._requests import JobRequest, _new_call_id, new_key, submit_request
 from ._results import ResultWaiter
+from ._runs import call_unless_missing, get_details, retry_run
+from ._schedule_operations import ScheduleOperations
 from ._settings import FilePath, Settings, variable
 from ._worker import Worker
 
@@ -46,6 +50,7 @@ class JobHandle:
 
 
 J = TypeVar("J", bound=JobHandle)
+JobRef: TypeAlias = JobHandle | JobDetails | str
 
 
 class Operations:
@@ -70,14 +75,15 @@ class Operations:
             token: The access token, which turns on TLS. The default is SWIM_TOKEN. Pass "" to use no token.
             token_file: A file with the access token, which can be replaced at any time. The default is SWIM_TOKEN_FILE.
             namespace: The namespace of jobs and workflows. The default is SWIM_NAMESPACE, or the cluster's default namespace.
-            timeout: The time limit of a call, including its retries. It is also how long `result` tolerates an outage.
+            timeout: The time limit of a call, including its retries.
         """
         if (timeout_ms := to_milliseconds(timeout, "timeout")) == 0:
             raise ValueError("timeout must be more than 0.")
         self._settings = Settings(servers, token, token_file)
         self._namespace = variable("SWIM_NAMESPACE") if namespace is None else namespace
         self._caller = Caller(self._settings, timeout_ms / 1000, self._is_async)
-        self._waiter = ResultWaiter(self._caller)
+        self._waiter = ResultWaiter(self._caller, self._warn_once)
+        self._schedules = ScheduleOperations(self._caller, self._namespace, self._warn_once)
         self._warned: set[str] = set()
 
     def __repr__(self) -> str:
@@ -109,20 +115,13 @@ class Operations:
 
     async def _submit(self, kind: Callable[..., J], document: Document, input: object, options: Mapping[str, object]) -> J:
         request = submit_request(document, input, options, self._namespace)
-        response = await self._caller.call("SubmitWorkflow", request)
+        response = await self._call_in_order("SubmitWorkflow", request)
         return self._handle_of(kind, request.namespace, response, request.key_is_custom, Any)
 
     async def _enqueue(self, kind: Callable[..., J], job: JobRequest) -> J:
         request = job._finalize(self._namespace)
-        tries = 1
-        while True:
-            try:
-                response = await self._caller.call("EnqueueJob", request)
-                return self._handle_of(kind, request.namespace, response, not request.key_is_generated, job._result_hint)
-            except SwimError as error:
-                if tries == ROUNDS_MAX or not accept_call_id(request, error):
-                    raise
-                tries += 1
+        response = await self._call_in_order("EnqueueJob", request)
+        return self._handle_of(kind, request.namespace, response, not request.key_is_generated, job._result_hint)
 
     async def _enqueue_many(self, kind: Callable[..., J], jobs: Iterable[JobRequest]) -> list[J]:
         jobs = list(jobs)
@@ -140,13 +139,13 @@ class Operations:
             raise BatchError(first.code, message, results=results)
         return [result for result in results if not isinstance(result, SwimError)]
 
-    async def _result(self, job: JobHandle | str, timeout: Duration | None) -> Any:
+    async def _result(self, job: JobRef, timeout: Duration | None) -> Any:
         job = self._resolve(job)
         seconds = None if timeout is None else to_milliseconds(timeout, "timeout", past_is_zero=True) / 1000
         output = await self._waiter.output_of(job.id, job.namespace, seconds)
         return read_json(output, job._result_hint, "The result") if output else None
 
-    async def _signal(self, job: JobHandle | str, name: str, payload: object, event_id: str | None) -> None:
+    async def _signal(self, job: JobRef, name: str, payload: object, event_id: str | None) -> None:
         job = self._resolve(job)
         request = SignalWorkflowRequest(
             namespace=job.namespace,
@@ -167,11 +166,45 @@ class Operations:
                     raise
                 request.workflow_id = error._successor
 
-    async def _cancel(self, job: JobHandle | str) -> None:
+    async def _cancel(self, job: JobRef) -> None:
         job = self._resolve(job)
         await self._caller.call("CancelWorkflow", CancelWorkflowRequest(namespace=job.namespace, workflow_id=job.id))
 
-    def _resolve(self, job: JobHandle | str) -> JobHandle:
+    async def _cancel_by_key(self, key: str, namespace: str | None) -> list[str]:
+        request = CancelByKeyRequest(key=check_text(key, "key"), call_id=_new_call_id(), call_is_new=True)
+        request.namespace = self._namespace if namespace is None else namespace
+        return list((await self._call_in_order("CancelByKey", request)).workflow_ids)
+
+    async def _find(self, kind: Callable[..., J], key: str, namespace: str | None) -> J | None:
+        request = FindWorkflowRequest(key=check_text(key, "key"), namespace=self._namespace if namespace is None else namespace)
+        found = await call_unless_missing(self._caller, "FindWorkflow", request)
+        return None if found is None else kind(found.workflow_id, request.namespace, existing=True, _client=self)
+
+    async def _get(self, job: JobRef) -> JobDetails | None:
+        job = self._resolve(job)
+        return await get_details(self._caller, job.id, job.namespace)
+
+    async def _retry(self, job: JobRef) -> bool:
+        job = self._resolve(job)
+        return await retry_run(self._caller, job.id, job.namespace)
+
+    async def _answer(self, job: JobRef, approved: bool, by: str | None, comment: str | None, event: str, event_id: str | None) -> None:
+        answer = {name: value for name, value in {"approved": approved, "by": by, "comment": comment}.items() if value is not None}
+        await self._signal(job, event, answer, event_id)
+
+    async def _call_in_order(self, method: str, request: Message) -> Message:
+        """Makes a call, and repeats it if a node offers another call ID."""
+        for _ in range(REPLACEMENTS_MAX):
+            try:
+                return await self._caller.call(method, request)
+            except SwimError as error:
+                if not accept_call_id(request, error):
+                    raise
+        return await self._caller.call(method, request)
+
+    def _resolve(self, job: JobRef) -> JobHandle:
+        if isinstance(job, JobDetails):
+            return JobHandle(job.id, job.namespace)
         if not isinstance(job, JobHandle | str):
             raise TypeError(f"Pass a job or its ID as a string, not {type(job).__name__}.")
         return JobHandle(job, self._namespace) if isinstance(job, str) else job

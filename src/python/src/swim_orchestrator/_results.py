@@ -3,15 +3,15 @@
 import math
 import threading
 import time
-from operator import attrgetter
+from collections.abc import Callable
 
 from ._durations import backoff
 from ._errors import SwimError, WorkflowFailedError
-from ._failover import Caller
+from ._failover import Caller, is_transient
 from ._messages import GetWorkflowRequest, Message, state_of
+from ._runs import MISSING_CODES, PAGE_SIZE, first_task_in, later_run_of
 
 _FINAL_STATES = ("SUCCEEDED", "PARTIAL", "FAILED", "CANCELLED")
-_PAGE_SIZE = 100
 _MASKED = "The value has sensitive members, which the node has masked. Reading them needs the grant 'reveal', or the role submit."
 
 # The seconds for which a node holds one call. This is short, so that the wait soon fails over from a node that hangs.
@@ -27,8 +27,9 @@ _HELD_CALLS_MAX = 64
 class ResultWaiter:
     """Follows a workflow through node failures and through the runs that it continues as."""
 
-    def __init__(self, caller: Caller) -> None:
+    def __init__(self, caller: Caller, warn: Callable[[str], None]) -> None:
         self._caller = caller
+        self._warn = warn
         self._held_calls = threading.Semaphore(_HELD_CALLS_MAX)
 
     async def output_of(self, workflow_id: str, namespace: str, timeout: float | None) -> str:
@@ -40,39 +41,36 @@ class ResultWaiter:
                 run = await self._wait(run_id, namespace, deadline)
             except SwimError as error:
                 # A run in the middle of a chain can be deleted at any time. The first run is kept, and knows the newest.
-                if error.code not in ("COLLECTED", "NOT_FOUND") or not first_id or run_id in deleted:
+                if error.code not in MISSING_CODES or not first_id or run_id in deleted:
                     raise
                 deleted.add(run_id)
                 run_id = first_id
                 continue
-            if run is None:
-                raise TimeoutError(f"Workflow {workflow_id} has not finished yet, and keeps running. 'swim explain {run_id}' shows why.")
             if not (run.chain.followed and run.chain.next_id):
                 return await self._outcome_of(run, namespace)
             first_id = run.chain.first_id
-            run_id = run.chain.next_id if run.chain.newest_id in ("", run.workflow_id) else run.chain.newest_id
+            run_id = later_run_of(run)
 
-    async def _wait(self, run_id: str, namespace: str, deadline: float) -> Message | None:
-        """Returns the finished run, or None at the deadline."""
+    async def _wait(self, run_id: str, namespace: str, deadline: float) -> Message:
+        """Returns the finished run, or raises TimeoutError at the deadline."""
         tries = 0
-        failing_since = math.inf
         while True:
             started_at = time.monotonic()
             tries += 1
             try:
                 run = await self._get(run_id, namespace, max(0, deadline - started_at))
             except SwimError as error:
-                failing_since = min(failing_since, time.monotonic())
-                if error.code == "TIMEOUT" and time.monotonic() >= deadline:
-                    return None
-                if not error.retryable or time.monotonic() >= min(deadline, failing_since + self._caller.timeout):
+                if not is_transient(error):
                     raise
+                if time.monotonic() >= deadline:
+                    raise TimeoutError(f"The state of workflow {run_id} could not be read in time. {error}") from error
+                self._warn(f"A result can't be read at the moment, so the wait continues. {error}")
+                await self._caller.sleep(max(0, min(error.retry_after, deadline - time.monotonic())))
             else:
                 if state_of(run) in _FINAL_STATES:
                     return run
                 if time.monotonic() >= deadline:
-                    return None
-                failing_since = math.inf
+                    raise TimeoutError(f"Workflow {run_id} has not finished yet, and keeps running. 'swim explain {run_id}' shows why.")
                 run_id = run.workflow_id or run_id
             next_try = min(deadline, started_at + backoff(tries, 0.1, 2))
             await self._caller.sleep(max(0, next_try - time.monotonic()))
@@ -82,7 +80,7 @@ class ResultWaiter:
         try:
             wait = min(_WAIT, remaining) if is_held else 0
             request = GetWorkflowRequest(
-                namespace=namespace, workflow_id=run_id, wait_ms=math.ceil(wait * 1000), page_size=_PAGE_SIZE, follow_chain=True
+                namespace=namespace, workflow_id=run_id, wait_ms=math.ceil(wait * 1000), page_size=PAGE_SIZE, follow_chain=True
             )
             return await self._caller.call("GetWorkflow", request, wait=wait, timeout=min(self._caller.timeout, remaining - wait + _GRACE))
         finally:
@@ -99,18 +97,8 @@ class ResultWaiter:
             return str(run.output_json)
 
         summary = f"Workflow {run.workflow_id} ({run.name}) finished as {state}"
-        if (task := await self._first_failure_of(run, namespace)) is None:
+        if (task := await first_task_in(self._caller, run, namespace, "FAILED")) is None:
             successor = f" Workflow {run.superseded_by} has replaced it." if run.superseded_by else ""
             raise WorkflowFailedError(state, f"{summary}.{successor}", workflow_id=run.workflow_id, state=state)
         message = f"{summary}. The task {task.id} failed in attempt {task.attempt}: {task.error.message}"
         raise WorkflowFailedError(task.error.code or state, message, workflow_id=run.workflow_id, state=state, task_id=task.id)
-
-    async def _first_failure_of(self, run: Message, namespace: str) -> Message | None:
-        request = GetWorkflowRequest(namespace=namespace, workflow_id=run.workflow_id, page_size=10_000)
-        page, failed = run, []
-        while True:
-            failed += [task for task in page.tasks if state_of(task) == "FAILED"]
-            if not page.next_page_token:
-                return min(failed, key=attrgetter("finished_unix_ms"), default=None)
-            request.page_token = page.next_page_token
-            page = await self._caller.call("GetWorkflow", request)

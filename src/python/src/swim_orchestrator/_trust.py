@@ -73,5 +73,7 @@ def _fetch_certificate(address: Address, name: str, timeout: float) -> bytes:
                 return secured.getpeercert(binary_form=True) or b""
         except TimeoutError:
             raise unreachable(address, "the TLS handshake timed out") from None
+        except (ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError):
+            raise unreachable(address, "the TLS handshake was cut, so the node is starting or stopping, or doesn't use TLS") from None
         except OSError:
-            raise tls_failed(address, "it doesn't use TLS, is starting or stopping, or that is not its gRPC port") from None
+            raise tls_failed(address, "it doesn't use TLS, or that is not its gRPC port") from None

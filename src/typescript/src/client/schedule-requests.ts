@@ -3,7 +3,6 @@ import { create } from '@bufbuild/protobuf';
 import { CreateScheduleRequestSchema, type CreateScheduleRequest } from '../generated/swim/v1/schedules_pb.js';
 import type { EnqueueJobRequest, SubmitWorkflowRequest } from '../generated/swim/v1/workflows_pb.js';
 import { checkOptions } from '../util/checks.js';
-import { LABELS_HEADER } from '../util/current-job.js';
 import { toInt64, type Duration } from '../util/duration.js';
 import type { Handler } from '../worker/handler.js';
 import { jobDocument } from './job-document.js';
@@ -15,7 +14,7 @@ import type { JobScheduleOptions, ScheduleOptions, WorkflowScheduleOptions } fro
 const ATTEMPTS = 8;
 
 // These belong to the caller's own run and trace, which a schedule outlives.
-const CALLER_HEADERS = [LABELS_HEADER, 'traceparent', 'tracestate'];
+const CALLER_HEADERS = ['swim-labels', 'swim-from-report', 'traceparent', 'tracestate'];
 
 export function jobSchedule(
   handler: Handler | string, args: unknown, options: JobScheduleOptions, namespace: string,
