@@ -109,7 +109,8 @@ def manage_jobs(swim: Swim) -> None:
     jobs = swim.enqueue_many(JobRequest(fragile.bind(n), key=f"{RUN}-{n}", delay="1h", labels={"page": RUN}) for n in range(3))
     assert sorted(job.id for job in swim.list(labels={"page": RUN}, page_size=2)) == sorted(job.id for job in jobs)
     assert swim.cancel_by_key(f"{RUN}-0") == [jobs[0].id] and code_of(jobs[0].result) == "CANCELLED"
-    assert not jobs[0].retry() and not jobs[1].retry()
+    outdated, unfinished = (swim.enqueue(fragile.bind(n), key=f"{RUN}-r", if_key_exists="replace", delay="1h") for n in range(2))
+    assert code_of(outdated.result) == "CANCELLED" and not outdated.retry() and not unfinished.retry()
 
     document = {"tasks": [{"id": "wait", "wait_for": {"event": "approval"}}], "output": "$OUTPUT[wait]"}
     approved, rejected = swim.submit(document), swim.submit(document)

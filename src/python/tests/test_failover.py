@@ -80,8 +80,9 @@ class FailoverTests(unittest.TestCase):
 
     def test_an_idle_connection_is_not_used_again(self) -> None:
         swim = self.start(FindWorkflow=lambda _: {"workflow_id": ID})
-        with mock.patch.object(_failover, "Channel", wraps=_failover.Channel) as channels, mock.patch("time.time") as clock:
-            for now, count in [(0, 1), (1, 1), (60, 2)]:
-                clock.return_value = now
-                swim.find("key")
-                self.assertEqual(count, channels.call_count)
+        channels = self.enterContext(mock.patch.object(_failover, "Channel", wraps=_failover.Channel))
+        clock = self.enterContext(mock.patch.object(_failover, "time", wraps=_failover.time))
+        for now, count in [(0, 1), (1, 1), (60, 2)]:
+            clock.time.return_value = now
+            swim.find("key")
+            self.assertEqual(count, channels.call_count)

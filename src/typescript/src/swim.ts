@@ -149,7 +149,7 @@ export class Swim {
 
   /**
    * Runs a failed or cancelled job or workflow again, with a new set of attempts. Returns false if it is unfinished, has succeeded or is
-   * outdated, which means that it was replaced or cancelled through its key, or that the job in its `after` never succeeded.
+   * outdated, which means that a later call with its key has superseded it, or that the job in its `after` never succeeded.
    */
   async retry(id: string, options: CallOptions = {}): Promise<boolean> {
     text(id, 'The ID');

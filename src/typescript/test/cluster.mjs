@@ -85,7 +85,7 @@ test('a failed job is found, read, listed and retried', async () => {
   assert.deepEqual([await swim.find('unknown'), await swim.get('f'.repeat(32)), await swim.get('malformed')], [null, null, null]);
 });
 
-test('a list has all pages, and a job that was cancelled by its key is not retried', async () => {
+test('a list has all pages, a job is cancelled by its key, and an unfinished or outdated job is not retried', async () => {
   const options = (key) => ({ key, delay: '1h', labels: { list: 'pages' } });
   const jobs = await swim.enqueueMany(['a', 'b', 'c'].map((key) => ({ handler: echo, options: options(`page-${key}`) })));
   const listed = await Array.fromAsync(swim.list({ labels: { list: 'pages' }, pageSize: 2 }));
@@ -93,7 +93,11 @@ test('a list has all pages, and a job that was cancelled by its key is not retri
   assert.equal(await jobs[0].retry(), false);
   assert.deepEqual(await swim.cancelByKey('page-a'), [jobs[0].id]);
   await assert.rejects(jobs[0].result(), { state: 'cancelled' });
-  assert.equal(await jobs[0].retry(), false);
+  const replace = () => swim.enqueue(echo, 1, { key: 'replaced', ifKeyExists: 'replace', delay: '1h' });
+  const outdated = await replace();
+  await replace();
+  await assert.rejects(outdated.result(), { state: 'cancelled' });
+  assert.equal(await outdated.retry(), false);
 });
 
 test('a workflow is approved or rejected', async () => {

@@ -206,7 +206,7 @@ class Swim(Operations):
     def retry(self, job: JobRef) -> bool:
         """Runs a failed or cancelled job or workflow again, with a new set of attempts.
 
-        Returns False if it is unfinished, has succeeded or is outdated, which means that it was replaced or cancelled through its key, or
+        Returns False if it is unfinished, has succeeded or is outdated, which means that a later call with its key has superseded it, or
         that the job in its `after` never succeeded.
         """
         return self._run(self._retry(job))

@@ -153,7 +153,8 @@ class Caller:
                 index = (first + step) % len(self._servers)
                 server = self._servers[index]
                 earlier = failures.get(server.address)
-                try_deadline = min(deadline, time.monotonic() + _SERVER_TIMEOUT * 2 ** (earlier.timeouts if earlier else 0) + wait)
+                limit = _SERVER_TIMEOUT * 2 ** (min(earlier.timeouts, 20) if earlier else 0)
+                try_deadline = min(deadline, time.monotonic() + limit + wait)
                 try:
                     response = await self._try(server, method, request, try_deadline)
                     if check:
