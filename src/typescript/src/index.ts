@@ -1,8 +1,12 @@
 export { BatchError } from './client/batch-error.js';
+export type { JobDetails, JobState } from './client/job-details.js';
 export type { Job } from './client/job.js';
 export type {
-  CallOptions, CancelOptions, EnqueueOptions, JobRequest, KeyRule, Priority, SignalOptions, StartOptions, SubmitOptions,
+  ApprovalOptions, CallOptions, CancelOptions, EnqueueOptions, JobQuery, JobRequest, KeyRule, Priority, SignalOptions, StartOptions,
+  SubmitOptions,
 } from './client/options.js';
+export type { JobScheduleOptions, ScheduleOptions, ScheduleQuery, WorkflowScheduleOptions } from './client/schedule-options.js';
+export type { ScheduleInfo, Schedules } from './client/schedules.js';
 export { JobFailedError, PermanentError, RetryableError, Snooze, SwimError } from './errors.js';
 export type { Logger } from './logger.js';
 export type { SwimOptions } from './settings.js';

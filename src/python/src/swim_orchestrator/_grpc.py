@@ -9,7 +9,7 @@ from typing import Any
 import grpc
 
 from ._errors import SwimError
-from ._messages import Message, NodeMessage, WorkerMessage, parse_error, response_class
+from ._messages import Message, NodeMessage, WorkerMessage, parse_error, path_of, response_class
 from ._settings import Address
 from ._token import Token
 from ._trust import establish_trust, tls_failed, unreachable
@@ -109,7 +109,7 @@ class Channel:
 
     def _method(self, name: str) -> Any:
         if name not in self._methods:
-            self._methods[name] = self._channel.unary_unary(f"/swim.v1.Workflows/{name}", None, response_class(name).FromString)
+            self._methods[name] = self._channel.unary_unary(path_of(name), None, response_class(name).FromString)
         return self._methods[name]
 
 
