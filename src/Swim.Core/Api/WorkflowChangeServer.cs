@@ -27,7 +27,7 @@ internal sealed class WorkflowChangeServer(
         if (quorum.Validate(run) is { } rejection) return rejection;
         return redirector.RedirectOrServe(caller, cells, () =>
         {
-            if (cells.IsOpen && cells.Phase < WorkflowPhase.Cancelling)
+            if (cells.IsOpen && (cells.Phase < WorkflowPhase.Cancelling || cells.Run!.IsStoppedOnlyByFailure))
             {
                 writes.WritePrincipal(cancel.Id, CellKind.Canceller, cancel.By);
                 writes.WriteStop(cells, StopCause.Cancelled);

@@ -104,6 +104,12 @@ internal sealed class RunState
     internal bool IsCutShort => _cells.Cause is not (StopCause.None or StopCause.NotNeeded) && CountOf(TaskState.Cancelled) > 0;
 
     /// <summary>
+    /// True if a saga is being stopped because a task has failed, and nobody has cancelled it. A cancellation doesn't change that cause.
+    /// </summary>
+    internal bool IsStoppedOnlyByFailure => _cells.EnteredPhase is { Phase: WorkflowPhase.Cancelling, Cause: StopCause.Failed } stop
+        && _cells.Find(CellKind.PhaseEntered, stop.Key with { C = (ulong)StopCause.Cancelled }) is null;
+
+    /// <summary>
     /// The tasks that may have used a replaced result. Null if the workflow's <c>on_winner_change</c> policy accepts such results.
     /// </summary>
     internal InputCheckQueue? InputChecks { get; }
@@ -204,7 +210,7 @@ internal sealed class RunState
     public WorkflowState Open => Phase switch
     {
         _ when Effects is { IsWholeDue: true, Counts.Busy: > 0 } => WorkflowState.RollingBack,
-        WorkflowPhase.Cancelling when _cells.Cause != StopCause.Failed => WorkflowState.Cancelling,
+        WorkflowPhase.Cancelling when !IsStoppedOnlyByFailure => WorkflowState.Cancelling,
         WorkflowPhase.RollingBack => WorkflowState.RollingBack,
         _ => WorkflowState.Running,
     };
