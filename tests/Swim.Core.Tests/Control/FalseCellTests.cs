@@ -122,6 +122,16 @@ public sealed class FalseCellTests
     }
 
     [Fact]
+    public void A_child_waits_only_a_minute_for_its_parent_to_be_reopened()
+    {
+        _cluster.Submit("{tasks:[{id:t, foreach:[1, 2], max_concurrency:1, after(2000, $ITEM)}]}").Pass(500);
+        var entry = new PhaseEntry(1, WorkflowPhase.Active, StopCause.None) { ParentGeneration = 1 };
+        Tell(False(Child.Id, CellKind.PhaseEntered, entry.Key, entry.Encode()));
+        Assert.Single(_cluster.Pass(50_000).Starts);
+        Assert.Equal(WorkflowState.Succeeded, _cluster.End().State);
+    }
+
+    [Fact]
     public void A_retry_that_was_due_before_all_time_starts_at_once()
     {
         _cluster.Submit("{tasks:[{id:t, after(2000, 1)}]}").Pass(500);

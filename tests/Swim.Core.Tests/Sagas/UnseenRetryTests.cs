@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Swim.Core.Tests.Sagas;
 
-/// <summary>A task is retried manually on one side of a partition, and its success is also reported to the other side.</summary>
+/// <summary>A task is retried manually on one side of a partition, and its outcome is also reported to the other side.</summary>
 public sealed class UnseenRetryTests
 {
     [Fact]
@@ -34,5 +34,26 @@ public sealed class UnseenRetryTests
 
         Assert.Single(cluster.Values, static value => value == "refund");
         Assert.Equal(cluster.Starts[0].IdempotencyKey, Assert.Single(rollback.Effects).Key);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("consistency: majority,")]
+    public void A_task_fails_if_its_retry_never_arrives_and_can_be_retried_again(string settings)
+    {
+        var cluster = new FlowCluster().Submit("{" + settings + "tasks: [{id: charge, echo(ask), retry: {max_attempts: 2}}]}");
+        Assert.Equal(WorkflowState.Failed, cluster.End().State);
+
+        // An executor reports the first attempt of a retry whose planner has lost its disk.
+        var (nowMs, retry) = (cluster.Nodes.NowMs, cluster.Starts[0].Attempt with { Generation = 1 });
+        var failure = new AttemptOutcome(AttemptOutcomeKind.Failed, default, new TaskFailure("BAD", "no", true), nowMs, nowMs);
+        cluster.Nodes.Give(2, 1, new AttemptEnded(retry, failure));
+
+        Assert.Equal(TaskState.RetryWait, cluster.Pass(50_000).Show().Tasks[0].State);
+        Assert.Equal("RETRY_LOST", FlowCluster.StatesOf(cluster.End()));
+        Assert.Equal(2, cluster.Starts.Count);
+        cluster.Ask = static _ => "1";
+        cluster.Retry();
+        Assert.Equal(WorkflowState.Succeeded, cluster.End().State);
     }
 }

@@ -30,6 +30,14 @@ internal sealed class TaskAdmission(
         var guarded = guard.Admit(next);
         if (!guarded.IsAdmitted) return guarded;
 
+        // Without the cell of its manual retry, the attempt's idempotency key is unknown.
+        if (Generations.IsRetryCellMissing(next.Cells, next.Task, next.Generation))
+        {
+            return next.Cells.Run!.Cache.IsRetryLost(next.Task.Index, next.Generation, turn.Now)
+                ? guarded with { Failure = FlowCodes.RetryLost }
+                : guarded with { Reason = HoldReason.CellsMissing };
+        }
+
         var reserved = guarded.Reserved;
         reason = RequestLimits(next, hasSlot: reserved is not null || dequeued?.Preference is not null, out var options);
         if (reason == HoldReason.None && dequeued is null) reserved ??= guard.TakeReservation(next);
@@ -133,8 +141,7 @@ internal sealed class TaskAdmission(
         // when it gets one. That always applies to a throttle, which is an operator's rate limit on a pool.
         var isUnserved = options.Limits.Count > 0 && !hasSlot && !waiting.Queue.IsServed(options);
         if (isUnserved && options.Throttles.Length > 0) options = waiting.OptionsOf(cells, task);
-        if (options.Failure == FlowCodes.NotHereYet || Generations.IsRetryCellMissing(cells, task, generation))
-            return HoldReason.CellsMissing;
+        if (options.Failure == FlowCodes.NotHereYet) return HoldReason.CellsMissing;
 
         // A task whose options can't be resolved fails when it leaves the ready queue.
         if (options.Failure is not null) return HoldReason.None;

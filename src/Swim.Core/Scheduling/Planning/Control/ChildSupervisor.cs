@@ -29,7 +29,8 @@ internal sealed class ChildSupervisor(
         if (child is not { Parent: { Run: { } run } parent, Root: not null }) return false;
         if (!child.IsOpen) return true;
         if (run.Method is not null) return StepChildSupervisor.MayPlan(writes, child, parent);
-        if (parent.Generation < child.EnteredPhase?.ParentGeneration) return false;
+        if (parent.Generation < child.EnteredPhase?.ParentGeneration && !child.Run!.Cache.IsRetryLost(null, child.Generation, turn.Now))
+            return false;
         run.Cache.Children.Add((lineage.Task, child.Id));
         var followed = parent.ChildIdOf(lineage.Task);
         if (run.MustStop(run.Definition.Tasks[lineage.Task]))

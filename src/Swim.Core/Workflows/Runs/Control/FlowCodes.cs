@@ -65,6 +65,15 @@ internal static class FlowCodes
     public static readonly TaskFailure UndoWithoutValues =
         new("UNDO_IMPOSSIBLE", "What the task was given, or gave, is not stored on any node that can be reached.", false);
 
+    // Error: RETRY_LOST (attempt). A manual retry was stored only on a node that has lost its disk or stays unreachable, so the task's
+    // idempotency key is unknown.
+    // Remedy: Check whether the task has taken effect before you retry it again, because that retry may use a different idempotency key.
+    public static readonly TaskFailure RetryLost = new(
+        "RETRY_LOST",
+        "The manual retry of this task isn't stored on any node that can be reached. Check whether the task has taken effect before you "
+        + "retry it again, because that retry may use a different idempotency key.",
+        false);
+
     /// <summary>
     /// Indicates that cells of a parent or child workflow haven't arrived yet. This failure is never stored: the planner tries again later.
     /// </summary>

@@ -9,6 +9,9 @@ namespace Swim.Core.Workflows;
 /// </summary>
 internal sealed class PlannerCache
 {
+    // The monotonic time at which this node first missed a cell of each manual retry.
+    private Dictionary<(int? Task, int Generation), long>? _retryMissingSince;
+
     /// <summary>
     /// For a loop, the hash that identifies each element. The idempotency keys of the element's tasks are derived from it.
     /// </summary>
@@ -75,6 +78,16 @@ internal sealed class PlannerCache
 
     /// <summary>Discards the values that are outdated if another node has planned the run in the meantime.</summary>
     public void Invalidate() => (NewEvents, TreeTaskCount, Approvals, TreeEvents) = (null, null, null, default);
+
+    /// <summary>
+    /// Call this while a cell is missing from the manual retry that started this generation of a task, or of the workflow if the task is
+    /// null. Returns true once it has been missing for so long that it is assumed to have been lost with its writer's disk.
+    /// </summary>
+    public bool IsRetryLost(int? task, int generation, Now now)
+    {
+        (_retryMissingSince ??= []).TryAdd((task, generation), now.Ticks);
+        return now.Since(_retryMissingSince[(task, generation)]).TotalMilliseconds >= FlowCodes.LostAfterMs;
+    }
 
     public void OnEvent(ulong nameHash) => NewEvents?.Add(nameHash);
 }
