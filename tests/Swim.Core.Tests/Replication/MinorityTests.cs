@@ -200,6 +200,39 @@ public sealed class MinorityTests
     }
 
     [Fact]
+    public void A_restart_of_the_other_owners_releases_nothing()
+    {
+        Start(3);
+        SubmitMany(Delayed);
+        _cluster.IsLost = static (from, to, _) => from != to && (from.Value == 1 || to.Value == 1);
+        foreach (var node in (int[])[2, 3])
+        {
+            _cluster.Kill(node);
+            _cluster.Reboot(node);
+        }
+
+        _cluster.Cut(1);
+        _cluster.RunFor(25_000);
+
+        Assert.Equal((Jobs, false), (_startedOn.Count, _startedOn.Contains(1)));
+    }
+
+    [Fact]
+    public void New_owners_on_the_other_side_release_nothing()
+    {
+        _cluster = new KernelCluster(8, absent: 5);
+        _cluster.RunFor(1_000);
+        var jobs = SubmitMany("{tasks: [{id: w, wait_for: {delay: 20s}}]}");
+        _cluster.IsLost = static (from, to, _) => from != to && (from.Value == 1 || to.Value == 1);
+        for (var node = 4; node <= 8; node++) _cluster.Join(node);
+
+        _cluster.Cut(1);
+        _cluster.RunFor(25_000);
+
+        Assert.All(jobs, job => Assert.Equal(WorkflowState.Running, _cluster.Replicas[new NodeId(1)].Peek(job)!.State));
+    }
+
+    [Fact]
     public void The_last_survivor_says_what_it_holds_back()
     {
         Start(3);

@@ -29,12 +29,16 @@ namespace Swim.Core.Replication;
 /// <item>A push and its acknowledgment each leave a node only after the writes are on that node's disk.</item>
 /// <item>The recorded progress never overstates what a peer has. It is discarded when the peer restarts, reports a loss or stops storing
 /// the bucket.</item>
-/// <item>Discarding progress is always safe, because repair finds it again.</item>
+/// <item>Discarding progress is always safe, because repair finds it again. So missing progress doesn't show that a peer lacks a write.
+/// Ask <c>RecipientsOf</c> for that.</item>
 /// </list>
 /// </remarks>
 internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
 {
     private readonly Dictionary<(int Bucket, NodeId Peer), PeerProgress> _progress = [];
+
+    // For each bucket and member, the highest write of this node whose acknowledgment was discarded. The member may still have that write.
+    private readonly Dictionary<int, Dictionary<NodeId, ulong>> _discarded = [];
 
     // This set has the peers that have acknowledged anything since the last call of `TakeSilentPeers`.
     private readonly HashSet<NodeId> _recentlyAckedPeers = [];
@@ -74,7 +78,12 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
         var progress = ProgressOf(bucket, peer);
         if (seen == progress.Acked) return;
         // A lower acknowledgment means that the peer may have dropped the bucket, so its earlier ones no longer count.
-        if (seen < progress.Acked) (progress.EqualAt, progress.BeyondGap) = (-1, default);
+        if (seen < progress.Acked)
+        {
+            RecordDiscarded(bucket, peer, progress);
+            (progress.EqualAt, progress.BeyondGap) = (-1, default);
+        }
+
         progress.Acked = seen;
         progress.SentTicks = turn.Now.Ticks;
         UpdateUnanswered(bucket, peer, progress);
@@ -176,6 +185,7 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
     public void Reset()
     {
         _progress.Clear();
+        _discarded.Clear();
         _unanswered.Clear();
     }
 
@@ -189,6 +199,10 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
     public void OnPlacement(PlacementView? previous)
     {
         foreach (var key in _progress.Keys.Where(key => !Holds(key.Peer, key.Bucket) || HasRestarted(key.Peer)).ToList()) Forget(key);
+        foreach (var peers in _discarded.Values)
+        {
+            foreach (var peer in peers.Keys.Where(peer => turn.Placement.Find(peer) is null).ToList()) peers.Remove(peer);
+        }
 
         bool Holds(NodeId peer, int bucket) => turn.Placement.Holds(peer, bucket) && turn.Placement.Find(peer) is not null;
         bool HasRestarted(NodeId peer) =>
@@ -210,10 +224,27 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
     public bool IsOnDisk(NodeId owner, int bucket, WriteRange localWrites) =>
         _progress.GetValueOrDefault((bucket, owner))?.HasWrites(localWrites) == true;
 
+    /// <summary>
+    /// Returns the members that have ever acknowledged this write of the current writer ID, even if they have restarted or stopped owning
+    /// the bucket since. A member may appear twice.
+    /// </summary>
+    public IEnumerable<NodeId> RecipientsOf(int bucket, ulong seq)
+    {
+        var current = turn.Placement.OtherHolders.Where(peer => IsOnDisk(peer, bucket, new WriteRange(seq, seq)));
+        return _discarded.TryGetValue(bucket, out var peers) ? current.Concat(peers.Keys.Where(peer => peers[peer] >= seq)) : current;
+    }
+
     private void Forget((int Bucket, NodeId Peer) key)
     {
-        _progress.Remove(key);
+        if (_progress.Remove(key, out var progress)) RecordDiscarded(key.Bucket, key.Peer, progress);
         _unanswered.Remove(key);
+    }
+
+    private void RecordDiscarded(int bucket, NodeId peer, PeerProgress progress)
+    {
+        if (progress.Answered == 0) return;
+        if (!_discarded.TryGetValue(bucket, out var peers)) _discarded[bucket] = peers = [];
+        peers[peer] = Math.Max(peers.GetValueOrDefault(peer), progress.Answered);
     }
 
     private bool HasEnoughCopies(int bucket, ReadOnlySpan<LastWrite> writes)

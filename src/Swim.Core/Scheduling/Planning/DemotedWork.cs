@@ -34,8 +34,7 @@ internal sealed class DemotedWork(TurnContext turn, CellStore store, Replication
 
         // Acknowledgments are lost at a restart. A recent workflow then runs on both sides, as in a partition, rather than on neither.
         if (first.Dot.Writer != store.Writer) return first.Timestamp.PhysicalMs > LastContactMs() - DetectionMs;
-        var write = new WriteRange(first.Dot.Seq, first.Dot.Seq);
-        return !turn.Placement.Map.HomeOwners(root.Bucket).ToArray().Any(owner => acks.IsOnDisk(owner, root.Bucket, write));
+        return !acks.RecipientsOf(root.Bucket, first.Dot.Seq).Any();
     }
 
     private long LastContactMs()

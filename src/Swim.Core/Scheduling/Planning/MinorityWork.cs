@@ -12,7 +12,7 @@ namespace Swim.Core.Scheduling;
 /// </summary>
 internal sealed class MinorityWork(TurnContext turn, CellStore store, ReplicationAcks acks)
 {
-    // Every fault is noticed within this time. An older workflow was replicated, even if its acknowledgments have been discarded since.
+    // Every fault is noticed within this time. An older workflow was replicated, even if the members that stored it have been removed.
     private const long DetectionMs = 120_000;
 
     // Acknowledgments are kept only in memory, so they say nothing about the writes up to this time.
@@ -34,9 +34,9 @@ internal sealed class MinorityWork(TurnContext turn, CellStore store, Replicatio
 
         // Applications save their schedules on both sides, and each side would submit the same occurrence.
         if (ScheduleVersions.IsSchedule(root.Id) || (root.Submission is { Key: var key } && Timetables.IsRunKey(key))) return true;
-        var others = turn.Placement.Map.HomeOwners(root.Bucket).ToArray()
-            .Where(owner => owner != turn.Self && !side.JoinedMsByPeer.ContainsKey(owner)).ToList();
-        return others.Count > 0 && (SharesKey(root) || !IsNew(root, side, others));
+        var owners = turn.Placement.Map.HomeOwners(root.Bucket).ToArray();
+        return owners.Any(owner => owner != turn.Self && !side.JoinedMsByPeer.ContainsKey(owner))
+            && (SharesKey(root) || !IsNew(root, side));
     }
 
     // The other side can cancel, replace or repeat a job through its reusable key, without having the job. `KeyArbiter` holds only the jobs
@@ -45,7 +45,7 @@ internal sealed class MinorityWork(TurnContext turn, CellStore store, Replicatio
         root is { HasReusableKey: true, AwaitsKey: false, Phase: WorkflowPhase.Active, Submission.Key: var key }
         && !GeneratedKeyPrefixes.Matches(key) && store.System.Level.IsActive(ClusterVersion.V7);
 
-    private bool IsNew(WorkflowCells root, MinoritySide side, List<NodeId> otherOwners)
+    private bool IsNew(WorkflowCells root, MinoritySide side)
     {
         if (root.Find(CellKind.Definition, default) is not { } definition) return false;
         var createdMs = definition.Timestamp.PhysicalMs;
@@ -53,7 +53,6 @@ internal sealed class MinorityWork(TurnContext turn, CellStore store, Replicatio
             return side.JoinedMsByPeer.TryGetValue(definition.Node, out var joinedMs) && createdMs >= joinedMs;
         if (definition.Dot.Writer != store.Writer || definition.Timestamp <= _started || createdMs < side.SinceMs - DetectionMs)
             return false;
-        var write = new WriteRange(definition.Dot.Seq, definition.Dot.Seq);
-        return !otherOwners.Exists(owner => acks.IsOnDisk(owner, root.Bucket, write));
+        return acks.RecipientsOf(root.Bucket, definition.Dot.Seq).All(side.JoinedMsByPeer.ContainsKey);
     }
 }
