@@ -40,8 +40,8 @@ internal sealed class ArchiveCopies
         if (_mergedByBucket.TryGetValue(bucket.Number, out var cached) && cached.Source == bucket && cached.Version == version)
             return cached.Merged;
         var merged = new Bucket(bucket.Number, new StoreResources { Definitions = _definitions });
-        foreach (var cell in bucket.Archive.All.SelectMany(entry => Files[entry.File.Number][entry.Ordinal]).Concat(bucket.UnarchivedCells))
-            merged.Merge(cell);
+        foreach (var entry in bucket.Archive.All) merged.MergeOverlapping(Files[entry.File.Number][entry.Ordinal]);
+        merged.MergeOverlapping([.. bucket.UnarchivedCells]);
         merged.Context.Merge(bucket.Context);
         merged.Tombstones.RaiseLowWaterMark(bucket.Tombstones.LowWaterMark);
         merged.Tombstones.Quarantine(bucket.Tombstones.QuarantinedCells);

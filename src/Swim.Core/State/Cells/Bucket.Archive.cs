@@ -100,7 +100,7 @@ internal sealed partial class Bucket
         if (outline.Places.Any(HasInMemoryAt))
         {
             Archive!.Remove(entry.Address, outline);
-            MergeOverlapping(entry);
+            MergeOverlapping(entry.Cells);
             Version++;
             return;
         }
@@ -168,17 +168,19 @@ internal sealed partial class Bucket
         Archive.Clear();
     }
 
-    // Merges an entry with cells that are already in memory. When a deleted workflow's key is used again, the new children get the same IDs
-    // as the deleted children. The planner starts them without loading the entries that hold the old tombstones, so a tombstone is
-    // discarded here if the child with its ID is newer.
-    private void MergeOverlapping(ArchiveEntry entry)
+    /// <summary>
+    /// Merges an entry's cells with those that are already in memory. When a deleted workflow's key is used again, the new children get the
+    /// same IDs as the deleted children. The planner starts them without loading the entries that hold the old tombstones, so a tombstone
+    /// is discarded here if the child with its ID is newer.
+    /// </summary>
+    internal void MergeOverlapping(IReadOnlyList<Cell> cells)
     {
-        foreach (var cell in entry.Cells.Where(static cell => cell.Key.Kind == CellKind.Lineage))
+        foreach (var cell in cells.Where(static cell => cell.Key.Kind == CellKind.Lineage))
         {
             if (Tombstones.Find(cell.Key.Workflow) is { } tombstone && IsNewerThan(cell, tombstone)) DropTombstone(cell.Key.Workflow);
         }
 
-        foreach (var cell in entry.Cells)
+        foreach (var cell in cells)
         {
             if (cell.Key.Kind != CellKind.Tombstone || !IsNewerThan(Find(cell.Key.Workflow)?.Find(CellKind.Lineage, default), cell))
                 Merge(cell);
