@@ -62,6 +62,7 @@ internal sealed class CommandComponents
         var archiveGate = new ArchiveLoadGate(turn, replicator.ArchiveLoader, keyHistory, KeyRenewer);
         KeyWaits = new KeyWaitTable(turn, store, components.Planner.Keys, replicator.InitialSync, OnKeyDecided);
         components.Planner.Holds.OnKeyCheckAdvanced = KeyWaits.MarkDue;
+        HeldSkips = new HeldSkipResolver(turn, store, writes, JobKeys, replicator.ArchiveLoader, components.DuePlans);
         HeldCalls =
             new HeldCallResolver(store, writes, components.Planner.JobKeys, keyHistory, replicator.ArchiveLoader, components.Planner.Holds);
         Submissions = new SubmissionServer(turn, store, writes, Finder, _durabilityWaits, Relay)
@@ -121,6 +122,8 @@ internal sealed class CommandComponents
     public KeyRenewer KeyRenewer { get; }
 
     public HeldCallResolver HeldCalls { get; }
+
+    public HeldSkipResolver HeldSkips { get; }
 
     public UnconfirmedCallResolver UnconfirmedCalls { get; }
 

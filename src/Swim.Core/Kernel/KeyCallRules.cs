@@ -11,5 +11,7 @@ internal sealed class KeyCallRules(ReplicaComponents components) : IKeyCallRules
     public bool TrySettleUnconfirmedCall(WorkflowCells job, Action onLoaded) =>
         components.Commands.UnconfirmedCalls.TrySettle(job, onLoaded);
 
+    public bool TrySettleHeldSkip(WorkflowCells job, Action onLoaded) => components.Commands.HeldSkips.TrySettle(job, onLoaded);
+
     public bool TryRetainRenewedKey(WorkflowCells job, Action onLoaded) => components.Commands.KeyRenewer.TryRetain(job, onLoaded);
 }

@@ -36,7 +36,8 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
         Store.Resources.QuarantinedRoots.UnionWith(settings.Offenders);
         Store.WorkflowOpened = OnOpened;
         Store.Merging = DisplacedEnds.BeforeMerge;
-        Replicator.Intake.TrySave = Commands.UnconfirmedCalls.TrySave;
+        Replicator.Intake.TrySave =
+            (job, tombstone) => Commands.UnconfirmedCalls.TrySave(job, tombstone) || Commands.HeldSkips.TrySave(job, tombstone);
     }
 
     public TurnContext Turn { get; }

@@ -165,6 +165,7 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         if (Assertions.Enabled) Assertions.Check(!_turn.IsDiskFull, "no turn is committed while the disk is full");
         _replicator.ProcessCompletions();
         components.Commands.UnconfirmedCalls.StoreSpares();
+        components.Commands.HeldSkips.StoreSaved();
 
         // Serving a command that this node sent to itself can change workflows, which must then be planned too.
         do Plan();

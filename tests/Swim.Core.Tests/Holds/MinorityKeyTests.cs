@@ -194,6 +194,62 @@ public sealed class MinorityKeyTests
         Assert.Equal((WorkflowState.Succeeded, null), OutcomeOf(row.Id));
     }
 
+    [Theory]
+    [InlineData(KeyPolicy.SkipWhileOpen, "finished", 2)]
+    [InlineData(KeyPolicy.SkipWhileOpen, "running", 1)]
+    [InlineData(KeyPolicy.SkipWhileOpen, "cancelled", 1)]
+    [InlineData(KeyPolicy.SkipUntilStarted, "finished", 2)]
+    [InlineData(KeyPolicy.SkipUntilStarted, "deleted", 2)]
+    [InlineData(KeyPolicy.SkipUntilStarted, "running", 2)]
+    [InlineData(KeyPolicy.SkipUntilStarted, "waiting", 1)]
+    internal void A_call_that_was_skipped_for_a_job_of_both_sides_gets_its_rule_after_the_merge(KeyPolicy policy, string stage, int runs)
+    {
+        Start(3, cut: [1]);
+        var row = stage switch
+        {
+            "running" => Slow("row", policy),
+            "waiting" or "cancelled" => Delayed("row", policy),
+            _ => Job("row", policy),
+        };
+        Submit(1, row);
+        _cluster.RunFor(100);
+        Submit(2, row);
+        _cluster.RunFor(1_000);
+        if (stage == "cancelled") Assert.IsType<CancelAccepted>(_cluster.Ask(2, new CancelCommand("default", row.Id)));
+        if (stage == "deleted") Assert.IsType<Operated>(_cluster.Ask(2, new DeleteCommand("default", row.Id)));
+        _cluster.RunFor(100);
+
+        Assert.Equal(row.Id, Submit(1, Job("later", policy)).Id);
+        Heal();
+        _cluster.RunFor(40_000);
+
+        Assert.Equal(Enumerable.Repeat("row", runs), _started);
+    }
+
+    [Theory, InlineData("by ID"), InlineData("by key"), InlineData("repeated")]
+    public void A_skipped_call_gets_no_copy_if_the_majority_has_cancelled_or_received_it(string action)
+    {
+        Start(3, cut: [1]);
+        var row = Slow("row", KeyPolicy.SkipUntilStarted);
+        Submit(2, row);
+        Submit(1, row);
+        _cluster.RunFor(1_000);
+        var later = Job("later", KeyPolicy.SkipUntilStarted);
+        Assert.Equal(row.Id, Submit(1, later).Id);
+        _cluster.RunFor(1_000);
+
+        Assert.IsNotType<Refused>(_cluster.Ask(2, action switch
+        {
+            "by ID" => new CancelCommand("default", row.Id),
+            "by key" => new CancelKeyCommand("default", Key, NewCall()),
+            _ => later,
+        }));
+        Heal();
+        _cluster.RunFor(40_000);
+
+        Assert.Equal(action == "repeated" ? ["row", "later"] : ["row"], _started);
+    }
+
     [Fact]
     public void A_cancellation_by_key_is_unconfirmed_and_takes_effect_after_the_merge()
     {

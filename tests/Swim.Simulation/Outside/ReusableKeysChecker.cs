@@ -1,6 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.State;
+using Swim.Core.Workflows;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Evidence;
 
@@ -85,7 +86,7 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
             return $"{started.Job} of {started.Key} was stored and started without a majority";
         if (calls.Find(call => WasStoppedWithoutCause(call, calls)) is { } stopped)
             return $"{stopped.Answer} of {stopped.Key} was stopped before any later call had been sent";
-        if (calls.Find(call => WasSkippedForFinishedJob(cluster, call, ends)) is { } skipped)
+        if (calls.Find(call => WasSkippedForFinishedJob(cluster, call, ends) && !WasMadeUpFor(call, calls)) is { } skipped)
             return $"call {skipped.Id} of {skipped.Key} was skipped for {skipped.Answer}, which had finished before {skipped.SentAt}";
         return FindOverlaps(calls, ends).Concat(FindIgnoredCancels(calls, ends)).Concat(FindOldArguments(calls, ends))
             .Concat(FindSecondJobs(calls, ends)).Where(anomaly => !IsExcused(cluster, anomaly, calls))
@@ -112,6 +113,13 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
             || WasMissedByDisruptedOwner(success, call);
         return !(mayBeUnknown && ExcusesSkip(cluster, call));
     }
+
+    // A minority has recorded the skip, and a job was then stored for that call or a later one, unless the key was cancelled.
+    private bool WasMadeUpFor(KeyCall call, List<KeyCall> calls) =>
+        evidence.Writes.Of(call.Answer!.Value).Any(write => write.Kind == CellKind.SkippedCall
+            && write.Cell.Key.Subkey == HeldSkips.Recorded && CellPayloads.Read(write.Cell, CallId.Read) >= call.Id)
+        && calls.Exists(other => other.Id >= call.Id && (other.Job is not { } job || evidence.Writes.InBucket(Buckets.BucketOf(job.Place))
+            .Any(write => write is { Kind: CellKind.Definition, WasDurable: true } && other.Owns(write.Workflow))));
 
     // An owner may skip a call without writing anything, so no write shows that it had missed the success.
     private bool WasMissedByDisruptedOwner(TrackedWrite success, KeyCall call)

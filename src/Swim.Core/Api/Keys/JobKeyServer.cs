@@ -68,7 +68,7 @@ internal sealed class JobKeyServer(
         var state = ReadState(submit.Namespace, submit.KeyPlace, jobs) with
         {
             NewerJob = newer,
-            HeldJobs = isHeld ? [.. jobs.Where(static job => job.AwaitsKey).Select(static job => job.Id)] : [],
+            HeldJobs = isHeld ? HeldJobsWith(submit.Options!.Policy, jobs) : [],
         };
         if (stored is null && CheckCanServe(submit) is { } rejection) return new KeyDecision.Reject(rejection);
         var call = new ArrivingCall(submit.Options!, store.ParseDefinition(submit.Definition)?.Name)
@@ -91,6 +91,9 @@ internal sealed class JobKeyServer(
     {
         if (store.Find(holder) is not { } cells) return new Submitted(holder, AckLevel.K, Existing: true);
         if (holder != submit.Id) keyRules.RecordSkippedCall(cells, submit.Options!.OriginalCall);
+        if (turn.IsInMinorityOrDemoted && cells is { AwaitsKey: true, HasReusableKey: true, HasRenewedKey: false }
+            && submit.Options is { Call: var call } && call > HeldSkips.Read(cells, HeldSkips.Recorded))
+            writes.Write(new CellKey(holder, CellKind.SkippedCall, HeldSkips.Recorded), CellPayloads.Write(call.Write));
         return waits.Add(waits.CreateWait(caller, cells, submit.Ack) with { Existing = true, IsKeyUnconfirmed = cells.IsKeyUnconfirmed });
     }
 
@@ -209,6 +212,10 @@ internal sealed class JobKeyServer(
     // Returns the workflow that an earlier try of this call has stored. It may have been deleted since.
     private WorkflowId? FindStored(SubmitCommand submit) =>
         store.Find(submit.Bucket)?.HolderOf(submit.Id.Place, submit.Namespace, submit.Key);
+
+    // A skipped call may later run as a copy of the held job (see `HeldSkipResolver`), so both must have the same rule.
+    private static List<WorkflowId> HeldJobsWith(KeyPolicy policy, List<WorkflowCells> jobs) =>
+        [.. jobs.Where(job => job.AwaitsKey && job.Submission!.Options?.Policy == policy).Select(static job => job.Id)];
 
     private bool IsPartlyStored(WorkflowId id) => store.Find(id) is { IsComplete: false };
 

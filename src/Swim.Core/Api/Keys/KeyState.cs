@@ -35,7 +35,7 @@ internal sealed record KeyState(CallClock Clock, IReadOnlyList<IOpenJob> OpenJob
     /// <summary>If the arriving call is a <c>Replace</c> that a newer one has overtaken, the job of the newer call.</summary>
     public NewerJob? NewerJob { get; init; }
 
-    /// <summary>The open jobs that are held, because a node in a minority has stored them.</summary>
+    /// <summary>The open jobs with the call's rule that are held, because a node in a minority has stored them.</summary>
     public IReadOnlyList<WorkflowId> HeldJobs { get; init; } = [];
 
     /// <summary>The time of the latest call or request with the key, or 0.</summary>

@@ -103,6 +103,7 @@ internal sealed class Planner(
     public void Advance(WorkflowCells cells)
     {
         if (keys.HoldForKey(cells)) return;
+        keys.SettleHeldSkip(cells);
         winnerChanges.Apply(cells);
         var run = cells.Run!;
         cells.WasSeenOpen |= !run.Outcome.IsTerminal();

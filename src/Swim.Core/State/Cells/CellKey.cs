@@ -136,7 +136,8 @@ internal enum CellKind : byte
     ClustersJoined = 0x1F,
 
     /// <summary>
-    /// A register with the latest submission that was skipped because this workflow held its job key. A workflow has at most one.
+    /// A register with the latest submission that was skipped because this workflow held its job key. From level 7, further
+    /// subkeys track the calls that a minority has skipped (see <c>HeldSkips</c>).
     /// </summary>
     SkippedCall = 0x20,
 

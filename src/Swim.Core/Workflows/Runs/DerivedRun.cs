@@ -126,7 +126,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
     /// </summary>
     public bool NeedsReview => !_isReviewed && (cells.EventCount > 0 || cells.HasRetries || cells.HasSagaVerdicts
         || RaceResolver.HasRaces(cells) || Summary?.HasStrayEffects == true || (Summary?.HasUndos == true && SplitBranches.MayBeIn(cells))
-        || (cells.HasRenewedKey && !IsOpen) || cells.HasUnsettledCall
+        || (cells.HasRenewedKey && !IsOpen) || cells.HasUnsettledCall || HeldSkips.IsUnsettled(cells)
         || (State is { } run && ((cells.Lineage is not null && (!MergeReports.HasNoConflicts(cells) || Forks.IsUnreported(cells)))
                 || MayHaveLostRound(run)
             || FailureReports.IsPending(cells, run))));

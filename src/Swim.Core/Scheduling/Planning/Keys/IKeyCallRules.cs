@@ -17,6 +17,9 @@ internal interface IKeyCallRules
     /// </summary>
     bool TrySettleUnconfirmedCall(WorkflowCells job, Action onLoaded);
 
+    /// <summary>Stores a copy of a job for a call that a minority has skipped, unless the job has yet to start.</summary>
+    bool TrySettleHeldSkip(WorkflowCells job, Action onLoaded);
+
     /// <summary>Keeps a renewed key taken for as long as its finished job is retained.</summary>
     bool TryRetainRenewedKey(WorkflowCells job, Action onLoaded);
 }

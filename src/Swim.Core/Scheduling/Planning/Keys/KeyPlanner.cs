@@ -66,24 +66,39 @@ internal sealed class KeyPlanner(
         return cells.IsKeyUndecided || (cells.AwaitsKey && cells.Phase == WorkflowPhase.Active);
     }
 
+    /// <summary>Settles a call that a minority has skipped for the workflow, if any. It must precede the workflow's first claim.</summary>
+    public void SettleHeldSkip(WorkflowCells cells)
+    {
+        if (!HeldSkips.IsUnsettled(cells)) return;
+        if (TrySettleSkip(cells)) PlanCopy(cells);
+        else replans.AddAfter(KeyArbiter.PollMs, cells.Id, HeldDecisions.WholeWorkflow);
+    }
+
     /// <summary>Does what remains to be done about the key of a finished workflow. Returns false if it can't yet.</summary>
     public bool TryConclude(WorkflowCells cells)
     {
         if (cells.HasRenewedKey) return TryRetainKey(cells);
-        if (!cells.HasUnsettledCall) return true;
+        if (!cells.HasUnsettledCall) return !HeldSkips.IsUnsettled(cells);
         if (!TrySettleCall(cells))
         {
             replans.AddAfter(KeyArbiter.PollMs, cells.Id, HeldDecisions.WholeWorkflow);
             return false;
         }
 
-        // Nothing else would plan the copy that may have been stored.
-        foreach (var other in cells.OthersWithKey()) replans.AddNow(other.Id);
+        PlanCopy(cells);
         return true;
+    }
+
+    // Nothing else would plan the copy that may have been stored for a call.
+    private void PlanCopy(WorkflowCells job)
+    {
+        foreach (var other in job.OthersWithKey()) replans.AddNow(other.Id);
     }
 
     // These are methods of their own, so that other jobs don't allocate the closures.
     private bool TrySettleCall(WorkflowCells job) => calls.TrySettleUnconfirmedCall(job, () => replans.AddNow(job.Id));
+
+    private bool TrySettleSkip(WorkflowCells job) => calls.TrySettleHeldSkip(job, () => replans.AddNow(job.Id));
 
     private bool TryRetainKey(WorkflowCells job) => calls.TryRetainRenewedKey(job, () => replans.AddNow(job.Id));
 }
