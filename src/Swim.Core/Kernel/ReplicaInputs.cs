@@ -244,8 +244,9 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
     // waits for one of them. That workflow is loaded in the background instead, in time for the next such message.
     private bool DeferUntilUnarchived(NodeId from, PeerMessage message)
     {
+        // An attempt's outcome is urgent, because it exists only in memory, and may be a late success that needs a compensation.
         if (message is not (AttemptsRunning or AttemptsHeld or TermAsks))
-            return _replicator.Arrivals.TryDefer(from, message, WorkflowsOf(message));
+            return _replicator.Arrivals.TryDefer(from, message, WorkflowsOf(message), isUrgent: message is AttemptEnded);
         var places = WorkflowsOf(message).Select(static id => id.Place).Where(_replicator.ArchiveLoader.MustLoad).ToList();
         if (places.Count > 0) _replicator.ArchiveLoader.TryLoad(places, 0, static _ => { });
         return false;

@@ -1,6 +1,5 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Scheduling;
 using Swim.Core.State;
 
 namespace Swim.Core.Replication;
@@ -25,27 +24,26 @@ internal sealed class ArchiveArrivalGate(TurnContext turn, CellStore store, Arch
         var unseen = cells.Where(cell => !trustsContext || !bucket.Context.Contains(cell.Dot) || !bucket.MustLoad(cell.Key.Workflow.Place))
             .ToList();
         if (!AffectedPlaces.Of(unseen).Any(bucket.MustLoad)) return unseen;
-        Defer(from, createRedelivery(), AffectedPlaces.Of(unseen), cells.Sum(DeltaFrame.BytesOf));
+        Defer(from, createRedelivery(), AffectedPlaces.Of(unseen), cells.Sum(DeltaFrame.BytesOf), isUrgent: false);
         return null;
     }
 
     /// <summary>
     /// Returns true if the message concerns archived workflows. It is then delivered again later, or dropped. Dropping is safe, because the
-    /// sender repeats the message until it gets a response.
+    /// sender repeats the message until it gets a response. An urgent message doesn't queue behind client reads.
     /// </summary>
-    public bool TryDefer(NodeId from, PeerMessage message, IEnumerable<WorkflowId> workflows)
+    public bool TryDefer(NodeId from, PeerMessage message, IEnumerable<WorkflowId> workflows, bool isUrgent)
     {
         var places = workflows.Select(static id => id.Place);
         if (!places.Any(loader.MustLoad)) return false;
-        Defer(from, message, places, 0);
+        Defer(from, message, places, 0, isUrgent);
         return true;
     }
 
-    // If there is no room to wait, the message is dropped without counting as seen, so its sender or a repair brings it again. An
-    // attempt's outcome may be a late success that needs a compensation. It exists only in memory, so it doesn't queue behind client reads.
-    private void Defer(NodeId from, PeerMessage message, IEnumerable<ulong> places, long bytes) => loader.TryLoad(places, bytes,
-        wasLoaded =>
-    {
-        if (wasLoaded && !turn.IsDiskFull) user.Deliver(from, message);
-    }, isUrgent: message is AttemptEnded);
+    // If there is no room to wait, the message is dropped without counting as seen, so its sender or a repair brings it again.
+    private void Defer(NodeId from, PeerMessage message, IEnumerable<ulong> places, long bytes, bool isUrgent) =>
+        loader.TryLoad(places, bytes, wasLoaded =>
+        {
+            if (wasLoaded && !turn.IsDiskFull) user.Deliver(from, message);
+        }, isUrgent);
 }
