@@ -34,14 +34,15 @@ internal static class WorkerMapping
         return message switch
         {
             { Hello: not null } => throw ApiErrors.Invalid("Only the first message of a stream can be a hello."),
-            { HasHeartbeat: true } => new WorkerHeartbeat(),
+            { HasHeartbeat: true } => new WorkerHeartbeat(message.Stalled),
             { Drain: true } => new WorkerDrains(),
             { HasOutputJson: true } => ResultOf(token, message.OutputJson),
             { Failure: { Snooze: true } snooze } => ResultOf(token, ToolOutcome.Snoozed(snooze.Message, RetryAfterOf(snooze))),
             { Failure: { } failure } => ResultOf(token, OutcomeOf(failure)),
             { HasStopped: true, Unfinished: { } unfinished } =>
                 ResultOf(token, unfinished.OutputJson) with { IsUnfinished = true, HasCheckpointAdvanced = unfinished.CheckpointAdvanced },
-            { HasStopped: true } => new ResultInput(token, AttemptOutcomeKind.Stopped, default, TaskFailure.None),
+            { HasStopped: true } =>
+                new ResultInput(token, AttemptOutcomeKind.Stopped, default, TaskFailure.None) { IsNotStarted = message.NotStarted },
             { Progress: { } progress } =>
                 new ProgressInput(token, new TaskProgress(MillionthsOf(progress.Fraction), Truncate(progress.Message))),
             { HasCheckpointJson: true } => CheckpointOf(token, Encoding.UTF8.GetBytes(message.CheckpointJson)),
@@ -101,6 +102,7 @@ internal static class WorkerMapping
             Traceparent = trace[0],
             Tracestate = trace.ElementAtOrDefault(1) ?? "",
             LeaseUntilUnixMs = dispatch.LeaseUntilUnixMs,
+            AtMostOnce = dispatch.RunsAtMostOnce,
             Decide = details.Decide is { } decide ? JournalMapping.ToProto(decide) : null,
         };
         if (assign.IsLastAttempt is { } isLast) assignment.LastAttempt = isLast;

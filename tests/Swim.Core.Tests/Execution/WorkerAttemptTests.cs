@@ -53,6 +53,39 @@ public sealed class WorkerAttemptTests
     }
 
     [Fact]
+    public void A_stalled_worker_keeps_its_attempt_but_gets_no_task_until_it_recovers()
+    {
+        _node.Connect(slots: 2);
+        Submit(tasks: 1);
+        var running = _node.Assigned.Dequeue();
+        _node.Stalled.Add(running.Connection);
+        _node.Say(running.Connection, new WorkerHeartbeat(IsStalled: true));
+
+        Submit(tasks: 1);
+        _node.Pass(30_000);
+        Assert.Equal((0, TaskState.Running), (_node.Assigned.Count, LogOf(running).Task.State));
+
+        _node.Stalled.Clear();
+        _node.Pass(1_500);
+        Assert.Single(_node.Assigned);
+    }
+
+    [Theory]
+    [InlineData(true, TaskState.Running)]
+    [InlineData(false, TaskState.Failed)]
+    internal void A_timeout_is_a_failure_only_if_the_handler_was_called(bool isNotStarted, TaskState expected)
+    {
+        var attempt = Begin(heartbeatTimeout: TimeSpan.FromSeconds(1));
+        _node.Pass(2_000);
+        Assert.Single(_node.Cancelled);
+
+        var stopped = new ResultInput(attempt.Token, AttemptOutcomeKind.Stopped, default, TaskFailure.None) { IsNotStarted = isNotStarted };
+        SayAndPass(attempt, stopped, 500);
+
+        Assert.Equal((expected, isNotStarted ? 1 : 0), (LogOf(attempt).Task.State, _node.Assigned.Count));
+    }
+
+    [Fact]
     public void Progress_is_a_sign_of_life_and_is_shown_without_a_write()
     {
         var attempt = Begin(heartbeatTimeout: TimeSpan.FromSeconds(3));

@@ -40,6 +40,9 @@ internal sealed class WorkerKernel
     /// <summary>What workers were told to stop.</summary>
     public List<CancelAtWorker> Cancelled { get; } = [];
 
+    /// <summary>The connections of the workers whose heartbeats say that they are stalled.</summary>
+    public HashSet<long> Stalled { get; } = [];
+
     /// <summary>Records written to the log.</summary>
     public long Records => _kernel.Appended;
 
@@ -115,7 +118,7 @@ internal sealed class WorkerKernel
             {
                 case Persist: _kernel.OnPersisted(Now, _kernel.Appended); break;
                 case SetTimer timer: _timers.Enqueue(timer.Timer, timer.DueTicks); break;
-                case PingWorker ping: _kernel.OnWorker(Now, ping.Connection, new WorkerHeartbeat()); break;
+                case PingWorker { Connection: var to }: _kernel.OnWorker(Now, to, new WorkerHeartbeat(Stalled.Contains(to))); break;
                 case AssignToWorker assignment: Assigned.Enqueue(assignment); break;
                 case CancelAtWorker cancel: Cancelled.Add(cancel); break;
                 case Answer answer: _reply = answer.Reply; break;

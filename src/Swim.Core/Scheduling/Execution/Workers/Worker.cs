@@ -28,6 +28,9 @@ internal sealed class Worker(long connection, WorkerHello hello)
     /// <summary>True once the worker has announced that it is shutting down.</summary>
     public bool IsDraining { get; set; }
 
+    /// <summary>True while the worker says that it can't start tasks. Unlike a drain, this doesn't excuse a crash.</summary>
+    public bool IsStalled { get; set; }
+
     /// <summary>True if this node started the worker's process, and replaces it if it hangs.</summary>
     public bool IsSupervised { get; } = hello.IsSupervised;
 
@@ -48,7 +51,7 @@ internal sealed class Worker(long connection, WorkerHello hello)
 
     public bool IsResponsive => IsConnected && SilentFor < WorkerTiming.Silence;
 
-    public bool TakesTasks => IsResponsive && HasAnsweredPing && !IsDraining && !IsRetired && !IsHung;
+    public bool TakesTasks => IsResponsive && HasAnsweredPing && !IsDraining && !IsStalled && !IsRetired && !IsHung;
 
     public WorkerLoad Load => new()
     {

@@ -275,7 +275,14 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
             return;
         }
 
+        // A handler that was never called isn't to blame for a timeout.
         var reported = (result.Kind, result.Failure);
+        if (result.IsNotStarted && attempt.StopOutcome is (AttemptOutcomeKind.Failed, { Retryable: true }))
+        {
+            Finish(context, attempt, reported, result);
+            return;
+        }
+
         var successCounts = result.Kind == AttemptOutcomeKind.Succeeded && attempt.StopOutcome is not { Failure.Retryable: false }
             && (attempt.AcceptsLateSuccess || attempt.DelaysRetry || !(attempt.IsOverdue(context.Now) && attempt.KeepsKey(context.Now)));
         Finish(context, attempt, successCounts ? reported : attempt.StopOutcome ?? reported, result);

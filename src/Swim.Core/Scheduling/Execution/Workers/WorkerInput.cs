@@ -55,8 +55,8 @@ internal sealed record WorkerHello(
     internal int TotalSlots { get; init; }
 }
 
-/// <summary>A worker's reply to a ping.</summary>
-internal sealed record WorkerHeartbeat : WorkerInput;
+/// <summary>A worker's reply to a ping. If <c>IsStalled</c> is true, it can't start tasks until its next heartbeat.</summary>
+internal sealed record WorkerHeartbeat(bool IsStalled = false) : WorkerInput;
 
 /// <summary>The worker is shutting down, and wants no new tasks.</summary>
 internal sealed record WorkerDrains : WorkerInput;
@@ -106,4 +106,7 @@ internal sealed record ResultInput(string Token, AttemptOutcomeKind Kind, ReadOn
 
     /// <summary>True if an unfinished attempt has saved a new checkpoint, so that a retry would get further.</summary>
     internal bool HasCheckpointAdvanced { get; init; }
+
+    /// <summary>True if the worker has stopped the attempt without calling its handler.</summary>
+    internal bool IsNotStarted { get; init; }
 }

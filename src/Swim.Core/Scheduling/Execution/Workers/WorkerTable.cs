@@ -156,7 +156,7 @@ internal sealed class WorkerTable
     private void OnWorkerMessage(ExecutorContext context, Worker worker, WorkerInput input)
     {
         worker.SilentFor = TimeSpan.Zero;
-        worker.HasAnsweredPing |= input is WorkerHeartbeat;
+        if (input is WorkerHeartbeat heartbeat) (worker.HasAnsweredPing, worker.IsStalled) = (true, heartbeat.IsStalled);
         worker.IsDraining |= input is WorkerDrains;
         Groups.Refresh(context, worker);
         if (input is WorkerDrains) context.Outbox.Add(new PingWorker(worker.Connection, IsDrained: true));
