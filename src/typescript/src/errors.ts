@@ -1,7 +1,10 @@
 import { toMilliseconds, type Duration } from './util/duration.js';
+import { brand } from './util/shared.js';
 
 /** The error for a call that a node has rejected, or that has reached no node. */
 export class SwimError extends Error {
+  static { brand(this, 'SwimError'); }
+
   override readonly name: string = 'SwimError';
 
   /** A stable code, such as `UNREACHABLE`, `TIMEOUT`, `TLS_FAILED` or `KEY_TAKEN`. */
@@ -23,6 +26,8 @@ export class SwimError extends Error {
 
 /** The error with which `result` rejects if a job or workflow has finished without succeeding. */
 export class JobFailedError extends Error {
+  static { brand(this, 'JobFailedError'); }
+
   override readonly name: string = 'JobFailedError';
 
   /** The ID of the job or workflow. */
@@ -54,6 +59,8 @@ export class JobFailedError extends Error {
 
 /** Throw this error from a handler to fail the job without further attempts. */
 export class PermanentError extends Error {
+  static { brand(this, 'PermanentError'); }
+
   override readonly name: string = 'PermanentError';
 
   /** The error code that is stored with the job. The default is `TASK_FAILED`. */
@@ -67,6 +74,8 @@ export class PermanentError extends Error {
 
 /** Throw this error from a handler to fail the attempt with an error code or a minimum retry delay. Other errors are retried too. */
 export class RetryableError extends Error {
+  static { brand(this, 'RetryableError'); }
+
   override readonly name: string = 'RetryableError';
 
   /** The error code that is stored with the attempt. The default is `TASK_FAILED`. */
@@ -84,6 +93,8 @@ export class RetryableError extends Error {
 
 /** Throw this from a handler to run the job again after a delay. A snooze doesn't count as a failed attempt. */
 export class Snooze extends Error {
+  static { brand(this, 'Snooze'); }
+
   override readonly name: string = 'Snooze';
 
   /** The delay in milliseconds. */

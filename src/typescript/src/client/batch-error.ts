@@ -1,8 +1,11 @@
 import { SwimError } from '../errors.js';
+import { brand } from '../util/shared.js';
 import type { Job } from './job.js';
 
 /** The error with which `enqueueMany` rejects if any job has an error. The other jobs are stored, and will run. */
 export class BatchError extends AggregateError {
+  static { brand(this, 'BatchError'); }
+
   override readonly name: string = 'BatchError';
 
   /** For each request, in order, its job or its error. */

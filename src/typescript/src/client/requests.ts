@@ -5,7 +5,7 @@ import {
   AckLevel, EnqueueJobRequestSchema, IfKeyExists, SubmitWorkflowRequestSchema, type EnqueueJobRequest, type SubmitWorkflowRequest,
 } from '../generated/swim/v1/workflows_pb.js';
 import { checkOptions, isRecord, rule } from '../util/checks.js';
-import { currentJob, LABELS_HEADER } from '../util/current-job.js';
+import { currentJob, inheritHeaders } from '../util/current-job.js';
 import { toInt64 } from '../util/duration.js';
 import { toArgumentsJson, toDocument, toJson } from '../util/json.js';
 import { SENSITIVE_HEADER } from '../util/sensitive.js';
@@ -84,7 +84,7 @@ function commonFields(options: StartOptions, namespace: string) {
     after: typeof options.after === 'object' ? options.after.id : options.after,
     evenIfFailed: options.evenIfFailed,
     evenIfCancelled: options.evenIfCancelled,
-    headers: { ...options.headers, ...(caller?.labels === undefined ? {} : { [LABELS_HEADER]: caller.labels }) },
+    headers: inheritHeaders(options.headers),
     labels: { ...options.labels },
     failureHandler: options.failureHandler && nameOf(options.failureHandler),
     ack: options.ack && ACK_LEVELS[options.ack],

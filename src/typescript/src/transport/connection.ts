@@ -4,6 +4,7 @@ import { createGrpcTransport } from '@connectrpc/connect-node';
 import type { Address } from './address.js';
 import { openSocket, type OpenSocket } from './socket.js';
 import type { Token } from './token.js';
+import { traceHeaders } from './trace-headers.js';
 
 const WINDOW_BYTES = 4 << 20;
 
@@ -55,11 +56,11 @@ export class Connection {
     return this.#opened.pin === token?.pin;
   }
 
-  /** Makes a call, and passes it the headers that carry the token. */
+  /** Makes a call, and passes it the headers that carry the token and the trace context. */
   async use<T>(token: Token | undefined, call: (headers: Record<string, string>) => Promise<T>): Promise<T> {
     this.#calls++;
     try {
-      return await call(token ? { authorization: `Bearer ${token.text}` } : {});
+      return await call({ ...traceHeaders(), ...(token && { authorization: `Bearer ${token.text}` }) });
     } finally {
       this.#calls--;
       if (this.#isRetired) this.retire();

@@ -1,11 +1,35 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { SENSITIVE_HEADER } from './sensitive.js';
+import { shared } from './shared.js';
 
-/** The job whose handler is running, for the calls that the handler makes. */
-export const currentJob = new AsyncLocalStorage<{
+/** What the calls of a handler need to know about its job. */
+export interface CurrentJob {
   readonly workflowId: string;
   readonly namespace: string;
-  readonly labels?: string | undefined;
-}>();
 
-/** The internal header in which a node passes a run's labels to its handlers. Work that is enqueued with it inherits them. */
-export const LABELS_HEADER = 'swim-labels';
+  /** The headers of the assignment, including the internal ones. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly traceparent: string;
+  readonly tracestate: string;
+}
+
+// Inherited labels, and the mark of work that descends from a failure report and so must not cause another. Both always pass on.
+const LINEAGE_HEADERS = ['swim-labels', 'swim-from-report'];
+
+// The other two describe only their own job.
+const INTERNAL_HEADERS = [...LINEAGE_HEADERS, 'swim-report-limit', SENSITIVE_HEADER];
+
+/** The job whose handler is running. */
+export const currentJob = shared('currentJob', () => new AsyncLocalStorage<CurrentJob>());
+
+/** Returns the headers that a handler can see. */
+export function visibleHeaders(headers: CurrentJob['headers']): Record<string, string> {
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !INTERNAL_HEADERS.includes(name)));
+}
+
+/** Returns the headers of new work: those of the running job, overridden by the caller's own, where `null` removes a header. */
+export function inheritHeaders(own: Readonly<Record<string, string | null>> | undefined): Record<string, string> {
+  const inherited = currentJob.getStore()?.headers ?? {};
+  const chosen = Object.entries({ ...visibleHeaders(inherited), ...own }).filter((entry): entry is [string, string] => entry[1] !== null);
+  return Object.fromEntries([...chosen, ...Object.entries(inherited).filter(([name]) => LINEAGE_HEADERS.includes(name))]);
+}

@@ -29,7 +29,7 @@ export interface JobContext {
   /** A number that increases each time the task is assigned. A system that stores it can reject the writes of an older attempt. */
   readonly fencingToken: bigint;
 
-  /** The headers that the job or workflow was submitted with. */
+  /** The headers that the job or workflow was submitted with. Work that the handler enqueues inherits them. */
   readonly headers: Readonly<Record<string, string | undefined>>;
 
   /** The submitter's W3C trace context, if there is one. */
@@ -40,7 +40,8 @@ export interface JobContext {
 
   /**
    * Is aborted when the attempt must stop: after a cancellation or timeout, when the worker loses its lease, or at the end of a shutdown.
-   * Its reason is an `AbortError` with a `code` such as `CANCELLED`. Then throw as soon as you can. Returning counts as success.
+   * Its reason is an `AbortError` with a `code` such as `CANCELLED`. Then stop as soon as you can. If a handler has read this property
+   * and returns after the abort, its work may be incomplete, so the attempt doesn't succeed.
    *
    * Reading this property also checks for news from the node, so a loop that blocks the thread can call `job.signal.throwIfAborted()`.
    */

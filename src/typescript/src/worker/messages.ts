@@ -5,6 +5,7 @@ import type { Assignment, WorkerHello, WorkerMessageSchema } from '../generated/
 import type { Logger } from '../logger.js';
 import type { Address } from '../transport/address.js';
 import type { CredentialSources } from '../transport/credentials.js';
+import type { StartGate } from './start-gate.js';
 
 export type OutgoingMessage = MessageInitShape<typeof WorkerMessageSchema>;
 type Kind<Case> = Extract<NonNullable<OutgoingMessage['kind']>, { case: Case }>;
@@ -12,6 +13,7 @@ type Kind<Case> = Extract<NonNullable<OutgoingMessage['kind']>, { case: Case }>;
 /** The final message of an attempt. */
 export type Outcome = Kind<'outputJson' | 'workflow' | 'failure' | 'stopped'> & {
   readonly unfinished?: { readonly outputJson: string; readonly checkpointAdvanced: boolean };
+  readonly notStarted?: true;
 };
 
 /** What a running attempt can tell the node. */
@@ -29,17 +31,20 @@ export interface ThreadData {
   readonly credentials: CredentialSources;
   readonly hello: WorkerHello;
   readonly drainTimeoutMs: number;
+  readonly gateCells: StartGate['cells'];
 }
 
 export type ToStream =
   | { readonly type: 'update'; readonly token: string; readonly update: Update }
   | { readonly type: 'end'; readonly token: string; readonly outcome: Outcome }
+  | { readonly type: 'turn' }
   | { readonly type: 'drain' };
 
 export type FromStream =
-  | { readonly type: 'run'; readonly token: string; readonly assignment: Assignment }
+  | { readonly type: 'run'; readonly token: string; readonly assignment: Assignment; readonly ticket: bigint | undefined }
   | { readonly type: 'stop'; readonly token: string; readonly reason: StopReason }
   | { readonly type: 'log'; readonly level: keyof Logger; readonly message: string }
+  | { readonly type: 'probe' }
   | { readonly type: 'connected' }
   | { readonly type: 'rejected'; readonly code: string; readonly message: string }
   | { readonly type: 'finished' };

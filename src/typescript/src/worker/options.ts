@@ -1,4 +1,5 @@
 import type { Duration } from '../util/duration.js';
+import type { Middleware } from './middleware.js';
 
 /** The options of a worker. A pool is the part of a handler's name before the colon. */
 export interface WorkerOptions {
@@ -13,6 +14,9 @@ export interface WorkerOptions {
 
   /** The capabilities that the tasks of a workflow can require, such as `gpu`. */
   capabilities?: readonly string[] | undefined;
+
+  /** The code to run around every attempt. The first middleware is the outermost. */
+  middleware?: readonly Middleware[] | undefined;
 
   /** How long running jobs can continue after `stop` or `SIGTERM`, before their signals are aborted. The default is 8 seconds. */
   drainTimeout?: Duration | undefined;

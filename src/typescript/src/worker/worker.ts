@@ -1,25 +1,30 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { setImmediate } from 'node:timers';
 import { fileURLToPath } from 'node:url';
 import { MessageChannel, receiveMessageOnPort, Worker as Thread, type MessagePort } from 'node:worker_threads';
 import { SwimError } from '../errors.js';
 import type { Assignment, WorkerHello } from '../generated/swim/v1/workers_pb.js';
 import { variable, type Settings } from '../settings.js';
 import { toMilliseconds } from '../util/duration.js';
+import { shared } from '../util/shared.js';
 import { Attempt } from './attempt.js';
 import type { Handler } from './handler.js';
 import { createHello, indexHandlers } from './hello.js';
 import type { FromStream, ThreadData, ToStream } from './messages.js';
+import type { Middleware } from './middleware.js';
 import type { WorkerOptions } from './options.js';
 import { stopOnSignals } from './signals.js';
+import { StartGate } from './start-gate.js';
 
 // Only one worker of a process can use the ID that an elastic pool has assigned.
-let isPoolIdTaken = false;
+const elasticPool = shared('elasticPool', () => ({ isIdTaken: false }));
 
 /**
  * Runs handlers for a cluster. Create one with `swim.worker`. Handlers run on the thread that starts the worker. The connection has a
- * thread of its own, so a handler that blocks the event loop doesn't lose its lease.
+ * thread of its own, so a handler that blocks the event loop doesn't lose its lease. After 3 seconds of that, the worker hands back the
+ * jobs that it hasn't started, and takes no more until the event loop runs again.
  */
 export class Worker {
   /** The ID under which `swim workers` lists this worker. */
@@ -27,10 +32,12 @@ export class Worker {
 
   readonly #settings: Settings;
   readonly #handlers: ReadonlyMap<string, Handler>;
+  readonly #middleware: readonly Middleware[];
   readonly #hello: WorkerHello;
   readonly #drainTimeoutMs: number;
   readonly #handlesSignals: boolean;
   readonly #attempts = new Map<string, Attempt>();
+  readonly #gate = new StartGate();
   #port: MessagePort | undefined;
   #thread: Thread | undefined;
   #started: Promise<this> | undefined;
@@ -43,10 +50,11 @@ export class Worker {
     this.#settings = settings;
     this.#handlers = indexHandlers(handlers);
     this.#hello = createHello(this.#handlers, options);
+    this.#middleware = [...(options.middleware ?? [])];
     this.#drainTimeoutMs = toMilliseconds(options.drainTimeout ?? '8s', 'drainTimeout');
     this.#handlesSignals = options.handleSignals ?? true;
-    const poolId = isPoolIdTaken ? undefined : variable('SWIM_WORKER_ID')?.value;
-    isPoolIdTaken = true;
+    const poolId = elasticPool.isIdTaken ? undefined : variable('SWIM_WORKER_ID')?.value;
+    elasticPool.isIdTaken = true;
     this.id = this.#hello.workerId = poolId ?? `${hostname().slice(0, 64)}-${process.pid}-${randomBytes(3).toString('hex')}`;
   }
 
@@ -81,6 +89,7 @@ export class Worker {
     const { workerServers: servers, credentials } = this.#settings;
     const workerData: ThreadData = {
       port: port2, servers, credentials: credentials.sources, hello: this.#hello, drainTimeoutMs: this.#drainTimeoutMs,
+      gateCells: this.#gate.cells,
     };
 
     // The application's flags, such as a TypeScript loader or --input-type, aren't meant for this thread.
@@ -106,7 +115,11 @@ export class Worker {
   #receive(message: FromStream): void {
     switch (message.type) {
       case 'run':
-        this.#accept(message.token, message.assignment);
+        this.#accept(message.token, message.assignment, message.ticket);
+        break;
+      case 'probe':
+        // A handler that blocks the thread can receive this message by polling.
+        setImmediate(() => { this.#send({ type: 'turn' }); });
         break;
       case 'stop':
         this.#attempts.get(message.token)?.stop(message.reason);
@@ -127,7 +140,7 @@ export class Worker {
     }
   }
 
-  #accept(token: string, assignment: Assignment): void {
+  #accept(token: string, assignment: Assignment, ticket: bigint | undefined): void {
     const attempt = new Attempt(assignment, {
       logger: this.#settings.logger,
       isStopping: () => this.#isStopping,
@@ -136,14 +149,18 @@ export class Worker {
     });
     this.#attempts.set(token, attempt);
 
+    // A node can assign a token again after it has released it.
+    const forget = () => this.#attempts.get(token) === attempt && this.#attempts.delete(token);
+    const start = () => void attempt.run(this.#handlers.get(assignment.tool), this.#middleware).then((outcome) => {
+      if (forget()) this.#send({ type: 'end', token, outcome });
+    });
+
     // The handler starts in its own turn of the event loop, because another handler may be polling. That also lets a finished handler
     // report its result before the next one blocks the thread.
-    setImmediate(() => void attempt.run(this.#handlers.get(assignment.tool)).then((outcome) => {
-      // A node can assign a token again after it has released it.
-      if (this.#attempts.get(token) !== attempt) return;
-      this.#attempts.delete(token);
-      this.#send({ type: 'end', token, outcome });
-    }));
+    setImmediate(() => {
+      if (ticket === undefined) start();
+      else if (!this.#gate.tryStart(ticket, start)) forget();
+    });
   }
 
   #poll(): void {

@@ -2,12 +2,13 @@
 import { workerData } from 'node:worker_threads';
 import { Credentials } from '../../transport/credentials.js';
 import type { FromStream, ThreadData, ToStream } from '../messages.js';
+import { StartGate } from '../start-gate.js';
 import { Link } from './link.js';
 import { WorkerState } from './state.js';
 
-const { port, servers, credentials, hello, drainTimeoutMs } = workerData as ThreadData;
+const { port, servers, credentials, hello, drainTimeoutMs, gateCells } = workerData as ThreadData;
 const post = (message: FromStream) => { port.postMessage(message); };
-const state = new WorkerState(hello, drainTimeoutMs, post);
+const state = new WorkerState(hello, drainTimeoutMs, new StartGate(gateCells), post);
 
 port.on('message', (message: ToStream) => { state.onApplicationMessage(message); });
 void new Link(servers, new Credentials(credentials), state, post).run();

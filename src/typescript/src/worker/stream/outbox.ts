@@ -70,8 +70,8 @@ export class Outbox {
   /** Returns the next unsent message. The outcome is always the last. */
   take(): OutgoingMessage | undefined {
     const kind = this.#takeUpdate() ?? this.#takeLog() ?? this.#takeOutcome();
-    const unfinished = kind === this.#outcome ? this.#outcome?.unfinished : undefined;
-    return kind && { token: this.#token, kind, ...(unfinished && { unfinished }) };
+    const outcome = kind === this.#outcome ? this.#outcome : undefined;
+    return kind && { token: this.#token, kind, unfinished: outcome?.unfinished, notStarted: outcome?.notStarted };
   }
 
   #flush(): void {

@@ -8,10 +8,12 @@ export class SendQueue {
   readonly #outboxes = new Set<Outbox>();
   #wake: (() => void) | undefined;
   #isAccepted = false;
+  #isStalled = false;
   #isClosed = false;
 
   /** Queues a heartbeat. Before the first one, only the hello is sent, because log entries would be lost if the node rejects the stream. */
-  heartbeat(): void {
+  heartbeat(isStalled: boolean): void {
+    this.#isStalled = isStalled;
     this.#isAccepted = true;
     this.#flags.add('heartbeat');
     this.#wake?.();
@@ -49,7 +51,7 @@ export class SendQueue {
   #take(): OutgoingMessage | undefined {
     for (const flag of this.#flags) {
       this.#flags.delete(flag);
-      return { kind: { case: flag, value: true } };
+      return { kind: { case: flag, value: true }, stalled: flag === 'heartbeat' && this.#isStalled };
     }
     for (const outbox of this.#outboxes) {
       this.#outboxes.delete(outbox);

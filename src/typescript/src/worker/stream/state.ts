@@ -1,11 +1,17 @@
+import { write } from 'node:fs';
 import type { Assignment, NodeMessage, WorkerHello, WorkerPing } from '../../generated/swim/v1/workers_pb.js';
 import { TIMER_MAX_MS } from '../../util/waiting.js';
 import type { FromStream, OutgoingMessage, StopReason, ToStream } from '../messages.js';
+import { notStarted } from '../outcome.js';
+import type { StartGate } from '../start-gate.js';
+import { LoopWatch } from './loop-watch.js';
 import { Outbox } from './outbox.js';
 import { SendQueue } from './send-queue.js';
 
 // How long a shutdown waits for the attempts that it has stopped.
 const STOP_GRACE_MS = 5_000;
+
+const NAMED_HANDLERS_MAX = 5;
 
 const LEASE_LOST: StopReason = { code: 'LEASE_LOST', message: 'The lease has expired, so the job may run elsewhere.' };
 const RELEASED: StopReason = { code: 'RELEASED', message: 'The cluster no longer needs this attempt.' };
@@ -13,7 +19,12 @@ const SHUTDOWN: StopReason = { code: 'SHUTDOWN', message: 'The worker is shuttin
 
 interface HeldAttempt {
   readonly token: string;
+  readonly tool: string;
+  readonly workflowId: string;
   readonly outbox: Outbox;
+
+  /** The attempt's number at the `StartGate`. An attempt without one is never handed back. */
+  ticket?: bigint;
   isStopped: boolean;
   leaseTimer?: NodeJS.Timeout;
 }
@@ -25,18 +36,27 @@ interface HeldAttempt {
 export class WorkerState {
   readonly #hello: WorkerHello;
   readonly #drainTimeoutMs: number;
+  readonly #gate: StartGate;
+  readonly #loop: LoopWatch;
   readonly #post: (message: FromStream) => void;
   readonly #attempts = new Map<string, HeldAttempt>();
+  #tickets = 0n;
   #queue: SendQueue | undefined;
+  #isClosing = false;
+
+  /** What has blocked the application's thread in the current or last stall. */
+  #blocker = '';
 
   /** The last ping on the current stream. */
   #ping: WorkerPing | undefined;
   #leaseTimer: NodeJS.Timeout | undefined;
   #phase: 'running' | 'draining' | 'cancelling' | 'finished' = 'running';
 
-  constructor(hello: WorkerHello, drainTimeoutMs: number, post: (message: FromStream) => void) {
+  constructor(hello: WorkerHello, drainTimeoutMs: number, gate: StartGate, post: (message: FromStream) => void) {
     this.#hello = hello;
     this.#drainTimeoutMs = drainTimeoutMs;
+    this.#gate = gate;
+    this.#loop = new LoopWatch(() => { post({ type: 'probe' }); }, () => { this.#onStallChanged(); });
     this.#post = post;
   }
 
@@ -59,7 +79,13 @@ export class WorkerState {
     return queue.messages({ ...this.#hello, tokens: [...this.#attempts.keys()] });
   }
 
+  /** Asks the node for no more tasks on this stream, so that none is in flight when the stream is closed. */
+  prepareToClose(): void {
+    this.#isClosing = true;
+  }
+
   onDisconnected(): void {
+    this.#isClosing = false;
     this.#queue?.close();
     this.#queue = this.#ping = undefined;
     this.#finishIfDrained();
@@ -77,6 +103,7 @@ export class WorkerState {
 
   onApplicationMessage(message: ToStream): void {
     if (message.type === 'drain') this.#drain();
+    else if (message.type === 'turn') this.#loop.onTurn();
     else if (message.type === 'update') this.#attempts.get(message.token)?.outbox.update(message.update);
     else this.#attempts.get(message.token)?.outbox.end(message.outcome);
   }
@@ -87,7 +114,7 @@ export class WorkerState {
       this.#post({ type: 'connected' });
     }
     this.#ping = ping;
-    this.#queue?.heartbeat();
+    this.#heartbeat();
 
     // The check is deferred, so that a process which was suspended first reads the pings that have arrived.
     clearTimeout(this.#leaseTimer);
@@ -96,16 +123,51 @@ export class WorkerState {
     }), Math.min(Number(ping.leaseMs), TIMER_MAX_MS)));
   }
 
+  #heartbeat(): void {
+    if (this.#ping) this.#queue?.heartbeat(this.#loop.isStalled || this.#isClosing);
+  }
+
+  #onStallChanged(): void {
+    this.#heartbeat();
+    if (this.#loop.isStalled) {
+      const firstWaiting = this.#gate.closeUpTo(this.#tickets);
+      for (const { ticket, outbox } of this.#attempts.values()) {
+        if (ticket !== undefined && ticket >= firstWaiting) outbox.end(notStarted({ atMostOnce: false }));
+      }
+      this.#blocker = this.#describeBlocker();
+    }
+
+    // With one slot, a handler may block the thread without delaying another.
+    if (this.#hello.totalSlots === 1) return;
+    // The application's logger and this thread's console both need the blocked thread.
+    const warning = `swim warn: The event loop is blocked by ${this.#blocker}. The worker takes no jobs until it runs again.\n`;
+    if (this.#loop.isStalled) write(2, warning, () => undefined);
+    else this.#log('warn', `The event loop runs again, after it was blocked by ${this.#blocker}.`);
+  }
+
+  #describeBlocker(): string {
+    const running = [...this.#attempts.values()].filter(({ outbox }) => !outbox.hasEnded);
+    const calling = running.find(({ ticket }) => ticket === this.#gate.calling);
+    if (calling) return `the handler ${calling.tool} (${calling.workflowId})`;
+    const tools = [...new Set(running.map(({ tool }) => tool).reverse())].slice(0, NAMED_HANDLERS_MAX);
+    return tools.length === 0 ? 'the application' : `the application, or by a running handler such as ${tools.join(' or ')}`;
+  }
+
   #start(token: string, assignment: Assignment | undefined): void {
     if (!assignment) return;
-    const attempt: HeldAttempt = { token, outbox: new Outbox(token, (ready) => this.#queue?.add(ready)), isStopped: false };
+    const { tool, workflowId, leaseUntilUnixMs, atMostOnce } = assignment;
+    const outbox = new Outbox(token, (ready) => this.#queue?.add(ready));
+    const attempt: HeldAttempt = { token, tool, workflowId, outbox, isStopped: false };
     this.#attempts.set(token, attempt);
-    const { leaseUntilUnixMs } = assignment;
-    if (this.#phase === 'cancelling' || (leaseUntilUnixMs > 0 && leaseUntilUnixMs <= Date.now())) {
-      attempt.outbox.end({ case: 'stopped', value: true });
+    const isExpired = leaseUntilUnixMs > 0 && leaseUntilUnixMs <= Date.now();
+    if (this.#phase === 'cancelling' || isExpired || (this.#loop.isStalled && !atMostOnce)) {
+      outbox.end(notStarted(assignment));
       return;
     }
-    this.#post({ type: 'run', token, assignment });
+
+    // Handing back an at-most-once task would fail it.
+    if (!atMostOnce) attempt.ticket = this.#tickets++;
+    this.#post({ type: 'run', token, assignment, ticket: attempt.ticket });
     if (leaseUntilUnixMs > 0) this.#stopAt(attempt, leaseUntilUnixMs);
   }
 

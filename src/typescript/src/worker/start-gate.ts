@@ -1,0 +1,35 @@
+const NEXT = 0;
+const CALLING = 1;
+const NONE = -1n;
+
+/**
+ * Decides in shared memory whether an attempt starts or is handed back, because a blocked thread can't answer a message. The stream's
+ * thread numbers the attempts from 0, and the application's thread starts them in that order.
+ */
+export class StartGate {
+  readonly cells: BigInt64Array<SharedArrayBuffer>;
+
+  /** Pass the `cells` of the other thread's gate, or nothing to create a gate. */
+  constructor(cells = new BigInt64Array(new SharedArrayBuffer(16)).fill(NONE, CALLING)) {
+    this.cells = cells;
+  }
+
+  /** The ticket of the attempt that the application's thread is starting, and whose code hasn't yet returned or awaited anything. */
+  get calling(): bigint {
+    return Atomics.load(this.cells, CALLING);
+  }
+
+  /** Calls `start`, and returns true, unless the attempt has been handed back. */
+  tryStart(ticket: bigint, start: () => void): boolean {
+    if (Atomics.compareExchange(this.cells, NEXT, ticket, ticket + 1n) !== ticket) return false;
+    Atomics.store(this.cells, CALLING, ticket);
+    start();
+    Atomics.store(this.cells, CALLING, NONE);
+    return true;
+  }
+
+  /** Keeps the tickets below `end` from starting, if they haven't yet. Returns the first of those, or `end` if there is none. */
+  closeUpTo(end: bigint): bigint {
+    return Atomics.exchange(this.cells, NEXT, end);
+  }
+}
