@@ -24,6 +24,34 @@ public sealed class BlockedHandlerTests(ITestOutputHelper output) : ConformanceC
         Assert.Fail("The worker's heartbeats were late for every lease.");
     }
 
+    [Theory, CSharp, TypeScript, Python, Covers("Connect")]
+    public async Task An_attempt_beside_a_blocked_handler_either_runs_or_is_handed_back(Language language)
+    {
+        var session = await StartWorkerAsync(language);
+        var blocking = await session.StartGatedAsync("test:block");
+        var once = session.Assign("test:echo", new { value = 1 }, static assignment => assignment.AtMostOnce = true);
+        var final = await session.RunAsync("test:echo", new { value = 7 });
+        var received = session.Stream.Received;
+        if (final.Stopped)
+        {
+            Assert.True(final.NotStarted);
+            Assert.True(received.Items.TakeWhile(message => !ReferenceEquals(message, final)).Last(IsHeartbeat).Stalled);
+        }
+        else
+        {
+            Expect.Output("7", final);
+        }
+
+        var healthyHeartbeats = received.Items.Count(IsHealthy);
+        await blocking.AssertStillRunsAsync();
+        await received.WaitAsync("a heartbeat that isn't stalled", IsHealthy, skip: healthyHeartbeats);
+        Expect.Output("1", await once.FinishAsync());
+        Expect.Output("8", await session.RunAsync("test:echo", new { value = 8 }));
+
+        static bool IsHeartbeat(WorkerMessage message) => message.Heartbeat;
+        static bool IsHealthy(WorkerMessage message) => message is { Heartbeat: true, Stalled: false };
+    }
+
     // Returns an upper bound for the time that the worker has gone without a ping.
     private static async Task<TimeSpan> PingForLongerThanAsync(TimeSpan lease, WorkerStream stream)
     {

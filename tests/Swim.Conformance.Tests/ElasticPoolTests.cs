@@ -23,9 +23,9 @@ public sealed class ElasticPoolTests(ITestOutputHelper output) : ConformanceCase
         stream.Close();
         Assert.Equal($"Bearer {token}", (await session.AcceptAsync()).Authorization);
 
-        session.WriteFile("token", token = newKey.NewToken());
-        session.WriteFile("ca.pem", newKey.RootPem);
         parent.CertificateFor = newKey.Certificates();
+        session.WriteFile("ca.pem", newKey.RootPem);
+        session.WriteFile("token", token = newKey.NewToken());
         parent.CutConnections();
         Assert.Equal($"Bearer {token}", (await session.AcceptAsync()).Authorization);
 

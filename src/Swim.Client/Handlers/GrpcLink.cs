@@ -9,14 +9,32 @@ namespace Swim.Client.Handlers;
 
 /// <summary>
 /// Connects a standalone worker to a node through the <c>Workers.Connect</c> gRPC stream. Each new connection goes to the next server in
-/// the list.
+/// the list, unless it only changes the token.
 /// </summary>
-internal sealed class GrpcLink(IOptions<SwimClientOptions> options) : INodeLink, IDisposable
+internal sealed class GrpcLink : INodeLink, IDisposable
 {
-    // The list is shuffled, so that workers with the same list spread over the nodes. gRPC's logging is off, because the worker logs each
-    // failure itself.
-    private readonly ServerPool _pool =
-        new([.. options.Value.EffectiveServers.Shuffle()], Credential.Of(options.Value), NullLoggerFactory.Instance);
+    private readonly ServerPool _pool;
+
+    /// <summary>Null unless the token is in a file. A token provider isn't watched, because it may create a token for each call.</summary>
+    private readonly TokenChoice? _tokens;
+    private bool _wasAccepted;
+
+    /// <summary>True once the stream is about to be closed, because its token has changed.</summary>
+    private volatile bool _isOutdated;
+
+    public GrpcLink(IOptions<SwimClientOptions> options)
+    {
+        var credential = Credential.Of(options.Value);
+        if (credential is { IsFile: true })
+        {
+            var tokens = _tokens = new TokenChoice(credential);
+            credential = new Credential("The token file", () => tokens.Current);
+        }
+
+        // The list is shuffled, so that workers with the same list spread over the nodes. gRPC's logging is off, because the worker logs
+        // each failure itself.
+        _pool = new ServerPool([.. options.Value.EffectiveServers.Shuffle()], credential, NullLoggerFactory.Instance);
+    }
 
     public bool IsRemote => true;
 
@@ -24,13 +42,14 @@ internal sealed class GrpcLink(IOptions<SwimClientOptions> options) : INodeLink,
         IAsyncEnumerable<WorkerMessage> outgoing, Action<NodeMessage> onMessage, CancellationToken cancel)
     {
         var server = _pool.Current;
+        (_wasAccepted, _isOutdated) = (false, false);
         try
         {
             return await RunStreamAsync(server, outgoing, onMessage, cancel).ConfigureAwait(false);
         }
         finally
         {
-            _pool.MoveOnFrom(server);
+            if (_tokens?.OnClosed(_wasAccepted) != true) _pool.MoveOnFrom(server);
         }
     }
 
@@ -54,13 +73,15 @@ internal sealed class GrpcLink(IOptions<SwimClientOptions> options) : INodeLink,
     }
 
     // Throws only if producing a message fails. If the stream fails, `ReadAsync` reports the reason.
-    private static async Task WriteAsync(
+    private async Task WriteAsync(
         IAsyncEnumerable<WorkerMessage> outgoing, IClientStreamWriter<WorkerMessage> stream, CancellationTokenSource connectionEnded)
     {
         try
         {
             await foreach (var message in outgoing.WithCancellation(connectionEnded.Token).ConfigureAwait(false))
             {
+                // The node then assigns nothing more, so no assignment is in flight when the stream closes.
+                if (_isOutdated && message.Heartbeat) message.Stalled = true;
                 var sending = stream.WriteAsync(message, connectionEnded.Token);
                 await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (!sending.IsCompletedSuccessfully) return;
@@ -78,12 +99,22 @@ internal sealed class GrpcLink(IOptions<SwimClientOptions> options) : INodeLink,
         }
     }
 
-    private static async Task<string> ReadAsync(
-        IAsyncStreamReader<NodeMessage> stream, Action<NodeMessage> onMessage, ServerAddress server)
+    private async Task<string> ReadAsync(IAsyncStreamReader<NodeMessage> stream, Action<NodeMessage> onMessage, ServerAddress server)
     {
         try
         {
-            while (await stream.MoveNext().ConfigureAwait(false)) onMessage(stream.Current);
+            while (await stream.MoveNext().ConfigureAwait(false))
+            {
+                // A node checks the grants of the token that has opened the stream, so a changed token needs a new stream.
+                if (stream.Current.Ping is not null)
+                {
+                    if (_isOutdated) return "The token has changed.";
+                    (_wasAccepted, _isOutdated) = (true, _tokens is { HasChanged: true });
+                }
+
+                onMessage(stream.Current);
+            }
+
             return $"{server} has closed the stream.";
         }
         catch (RpcException failure) when (failure.StatusCode != StatusCode.Cancelled)

@@ -12,6 +12,9 @@ internal sealed class Credential(string source, Func<string> read)
     private const int FileLengthMax = 4_096;
     private volatile LoadedToken? _last;
 
+    /// <summary>Gets whether the token comes from a file.</summary>
+    public bool IsFile { get; private init; }
+
     /// <summary>Gets the current token, parsed.</summary>
     public ClusterToken Token => Current.Token;
 
@@ -72,7 +75,10 @@ internal sealed class Credential(string source, Func<string> read)
 
     // If a token was passed as the path by mistake, the file system's error message would reveal it.
     private static Credential OfFile(string source, string path) => new($"The file in {source}", () =>
-        ClusterToken.Read(path) is null ? ReadFrom(File.OpenRead(path)) : throw new IOException("that is a token, not a path."));
+        ClusterToken.Read(path) is null ? ReadFrom(File.OpenRead(path)) : throw new IOException("that is a token, not a path."))
+    {
+        IsFile = true,
+    };
 
     private sealed record LoadedToken(string Raw, string Text, ClusterToken Token);
 }

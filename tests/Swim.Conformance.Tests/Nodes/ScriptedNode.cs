@@ -22,6 +22,9 @@ internal sealed class ScriptedNode
     /// <summary>Gets or sets whether the node rejects new calls with <c>UNAVAILABLE</c>.</summary>
     public Func<bool> IsUnavailable { get; set; } = static () => false;
 
+    /// <summary>Gets or sets the only authorization header with which a worker can connect. If it is null, all workers can.</summary>
+    public string? OnlyAuthorization { get; set; }
+
     /// <summary>Gets or sets whether the node keeps its streams open without sending pings.</summary>
     public bool IsSilent { get; set; }
 

@@ -9,6 +9,9 @@ internal sealed class ScriptedWorkers(ScriptedCluster cluster) : Workers.Workers
         IAsyncStreamReader<WorkerMessage> requestStream, IServerStreamWriter<NodeMessage> responseStream, ServerCallContext context)
     {
         var node = cluster.Admit(context);
+        var authorization = context.RequestHeaders.GetValue("authorization");
+        if (node.OnlyAuthorization is { } only && authorization != only)
+            throw new RpcException(new Status(StatusCode.PermissionDenied, "The token lacks a grant."));
         if (!await requestStream.MoveNext()) return;
         if (requestStream.Current.Hello is not { } hello)
         {
@@ -16,7 +19,7 @@ internal sealed class ScriptedWorkers(ScriptedCluster cluster) : Workers.Workers
             return;
         }
 
-        var stream = new WorkerStream(node, hello, context.RequestHeaders.GetValue("authorization"));
+        var stream = new WorkerStream(node, hello, authorization);
         cluster.Streams.Add(stream);
         await stream.RunAsync(requestStream, responseStream);
     }

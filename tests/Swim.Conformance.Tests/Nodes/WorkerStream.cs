@@ -62,7 +62,15 @@ internal sealed class WorkerStream(ScriptedNode node, WorkerHello hello, string?
     {
         try
         {
-            while (await reader.MoveNext()) Received.Add(reader.Current);
+            for (var isStalled = false; await reader.MoveNext(); Received.Add(reader.Current))
+            {
+                if (!reader.Current.Heartbeat || reader.Current.Stalled == isStalled) continue;
+
+                // A heartbeat that reports a change may answer no ping, so it must not complete a later round trip.
+                isStalled = reader.Current.Stalled;
+                lock (_lock) _pings++;
+            }
+
             Received.End("the worker closed the stream");
         }
         catch (Exception exception)
