@@ -90,6 +90,14 @@ test("work that a handler enqueues inherits its trace and headers, except those 
   assert.deepEqual(traceHeaders(), {});
 });
 
+test('work that outlives its attempt inherits nothing', async () => {
+  let later;
+  const enqueue = () => jobRequest('a:b', {}, {}, '').headers;
+  await run(() => void (later = setImmediate().then(enqueue)), [], { headers: { tenant: 'north' } });
+
+  assert.deepEqual(await later, {});
+});
+
 test("with OpenTelemetry, an attempt has a span in the submitter's trace, without sensitive values", async (t) => {
   const [key, storage, spans] = [Symbol.for('opentelemetry.js.api.1'), new AsyncLocalStorage(), []];
   const startSpan = (name, { attributes }, context) => {

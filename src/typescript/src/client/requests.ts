@@ -72,7 +72,7 @@ function commonFields(options: StartOptions, namespace: string) {
   const hasKey = options.key !== undefined;
   if (hasKeyRule(options) && !hasKey) throw new TypeError("The option 'ifKeyExists' needs the option 'key'.");
   const target = options.namespace ?? namespace;
-  const caller = currentJob.getStore();
+  const caller = currentJob();
   return {
     namespace: target,
     // This lets a full node admit the job, and a cancellation by key reach a job that re-enqueues itself under that key.

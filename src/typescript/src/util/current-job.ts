@@ -19,8 +19,22 @@ const LINEAGE_HEADERS = ['swim-labels', 'swim-from-report'];
 // The other two describe only their own job.
 const INTERNAL_HEADERS = [...LINEAGE_HEADERS, 'swim-report-limit', SENSITIVE_HEADER];
 
-/** The job whose handler is running. */
-export const currentJob = shared('currentJob', () => new AsyncLocalStorage<CurrentJob>());
+const storage = shared('currentJob', () => new AsyncLocalStorage<{ job: CurrentJob | undefined }>());
+
+/** Returns the job whose attempt is running. */
+export function currentJob(): CurrentJob | undefined {
+  return storage.getStore()?.job;
+}
+
+/** Makes the job current until the attempt has finished. A timer or server that outlives its handler must not keep that job's tenant. */
+export async function withCurrentJob<T>(job: CurrentJob, attempt: () => Promise<T>): Promise<T> {
+  const store: { job: CurrentJob | undefined } = { job };
+  try {
+    return await storage.run(store, attempt);
+  } finally {
+    store.job = undefined;
+  }
+}
 
 /** Returns the headers that a handler can see. */
 export function visibleHeaders(headers: CurrentJob['headers']): Record<string, string> {
@@ -29,7 +43,7 @@ export function visibleHeaders(headers: CurrentJob['headers']): Record<string, s
 
 /** Returns the headers of new work: those of the running job, overridden by the caller's own, where `null` removes a header. */
 export function inheritHeaders(own: Readonly<Record<string, string | null>> | undefined): Record<string, string> {
-  const inherited = currentJob.getStore()?.headers ?? {};
+  const inherited = currentJob()?.headers ?? {};
   const chosen = Object.entries({ ...visibleHeaders(inherited), ...own }).filter((entry): entry is [string, string] => entry[1] !== null);
   return Object.fromEntries([...chosen, ...Object.entries(inherited).filter(([name]) => LINEAGE_HEADERS.includes(name))]);
 }

@@ -1,7 +1,7 @@
 import { PermanentError } from '../errors.js';
 import type { Assignment } from '../generated/swim/v1/workers_pb.js';
 import type { Logger } from '../logger.js';
-import { currentJob } from '../util/current-job.js';
+import { withCurrentJob } from '../util/current-job.js';
 import { parseArguments } from '../util/json.js';
 import { describeWithoutValues, SENSITIVE_HEADER } from '../util/sensitive.js';
 import { show, truncate } from '../util/text.js';
@@ -50,10 +50,9 @@ export class Attempt {
     if (this.#isStopped()) return notStarted(task);
     const hasSensitiveValues = Boolean(task.headers[SENSITIVE_HEADER]) || Boolean(handler?.options.sensitive?.length);
     const onError = (thrown: unknown) => this.#onError(thrown, hasSensitiveValues);
-    const { workflowId, namespace, headers, traceparent, tracestate } = task;
     const run = () => this.#callWith(handler, middleware).catch(onError);
     try {
-      return await currentJob.run({ workflowId, namespace, headers, traceparent, tracestate }, inSpan, task, hasSensitiveValues, run);
+      return await withCurrentJob(task, () => inSpan(task, hasSensitiveValues, run));
     } catch (thrown) {
       // The application's tracer has failed to start the span.
       return onError(thrown);
