@@ -15,5 +15,7 @@ export type { Duration } from './util/duration.js';
 export { ChildWorkflow } from './worker/child-workflow.js';
 export type { JobContext, LogLevel } from './worker/context.js';
 export { handler, type Handler, type HandlerFunction, type HandlerOptions } from './worker/handler.js';
+export type { Middleware } from './worker/middleware.js';
 export type { PoolOptions, WorkerOptions } from './worker/options.js';
+export { testContext, type TestContext, type TestContextOptions } from './worker/test-context.js';
 export type { Worker } from './worker/worker.js';

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { rejectionOf } from '../transport/failure.js';
+import { shared } from '../util/shared.js';
 
 // Nodes accept no call from further ahead, so IDs follow a clock that has been set back by more than this.
 const AHEAD_MAX_US = 500_000;
@@ -7,7 +8,7 @@ const AHEAD_MAX_US = 500_000;
 /** How often a request is repeated with a call ID that a node has offered. */
 export const REPLACEMENTS_MAX = 3;
 
-let latestUs = 0;
+const latest = shared('callIds', () => ({ us: 0 }));
 
 /** A request that has a call ID, which orders the calls with one key even if they arrive late or twice. */
 export interface Ordered {
@@ -23,8 +24,8 @@ export function newKey(): string {
 /** Returns 16 hexadecimal digits of Unix microseconds, which increase within the process, followed by 16 random digits. */
 export function newCallId(): string {
   const nowUs = Date.now() * 1_000;
-  latestUs = latestUs >= nowUs && latestUs < nowUs + AHEAD_MAX_US ? latestUs + 1 : nowUs;
-  return latestUs.toString(16).padStart(16, '0') + randomBytes(8).toString('hex');
+  latest.us = latest.us >= nowUs && latest.us < nowUs + AHEAD_MAX_US ? latest.us + 1 : nowUs;
+  return latest.us.toString(16).padStart(16, '0') + randomBytes(8).toString('hex');
 }
 
 /** If a node has rejected the request's call ID and offered another, puts that ID in the request and returns true. */

@@ -24,7 +24,9 @@ const START: Checks<StartOptions> = {
   after: rule('a job or its ID', (value) => (typeof value === 'string' ? value !== '' : isRecord(value) && typeof value.id === 'string')),
   evenIfFailed: flag,
   evenIfCancelled: flag,
-  headers: textMap,
+  headers: (value, name) => {
+    textMap(isRecord(value) ? Object.fromEntries(Object.entries(value).filter(([, item]) => item !== null)) : value, name);
+  },
   labels: textMap,
   failureHandler: handlerOrName,
   consistency: oneOf('any', 'majority'),

@@ -44,8 +44,8 @@ export interface StartOptions extends CallOptions {
   /** Whether to start even if `after` is cancelled. */
   evenIfCancelled?: boolean | undefined;
 
-  /** Values that handlers receive besides their arguments, such as a tenant ID. */
-  headers?: Readonly<Record<string, string>> | undefined;
+  /** Values that handlers receive besides their arguments, such as a tenant ID. They override inherited ones, and `null` removes one. */
+  headers?: Readonly<Record<string, string | null>> | undefined;
 
   /** Labels by which you can filter in the dashboard and the `swim` command. */
   labels?: Readonly<Record<string, string>> | undefined;

@@ -12,6 +12,7 @@ import type { PoolOptions, WorkerOptions } from './options.js';
 
 const WORKER: Checks<WorkerOptions> = {
   slots: count, totalSlots: count, pools: record, capabilities: texts, drainTimeout: duration, handleSignals: flag,
+  middleware: rule('an array of functions', (value) => Array.isArray(value) && value.every((item) => typeof item === 'function')),
 };
 const POOL: Checks<PoolOptions> = { slots: count, exemptFromTotal: flag };
 
