@@ -1,44 +1,25 @@
 """The outcomes of attempts that only Python handlers can have."""
 
 import asyncio
+import contextlib
+import contextvars
+import dataclasses
 import logging
-import queue
 import sys
 import threading
-import unittest
-from collections.abc import Callable
+from collections.abc import Iterator
 from typing import Any
+from unittest import mock
 
-from swim_orchestrator import AttemptLogHandler, Context, PermanentError, handler
+from attempt_case import AttemptCase
+from swim_orchestrator import Context, PermanentError, Swim, TaskError, handler
 from swim_orchestrator._attempt import Attempt
 from swim_orchestrator._executor import Executor
 from swim_orchestrator._messages import NodeMessage
 from swim_orchestrator._outbox import Outbox
 
 
-class AttemptTests(unittest.TestCase):
-    def setUp(self) -> None:
-        self.executor = Executor(None)
-        self.addCleanup(self.executor.close)
-        self.woken: queue.SimpleQueue[Outbox] = queue.SimpleQueue()
-        self.log: list[str] = []
-        copier = AttemptLogHandler()
-        logging.getLogger().addHandler(copier)
-        self.addCleanup(logging.getLogger().removeHandler, copier)
-
-    def start(self, function: Callable[..., Any], task_id: str = "a") -> Attempt:
-        assignment = NodeMessage(assignment={"tool": "a:b", "task_id": task_id}).assignment
-        attempt = Attempt(assignment, handler("a:b")(function), Outbox("token", self.woken.put), self.executor)
-        attempt.start()
-        return attempt
-
-    def outcome(self) -> Any:
-        while True:
-            for message in self.woken.get(timeout=60).take(1):
-                if not message.HasField("log"):
-                    return message
-                self.log.append(f"{message.log.level}: {message.log.text}")
-
+class AttemptTests(AttemptCase):
     def test_the_applications_log_has_the_frames_of_a_sensitive_handlers_exception_but_no_messages(self) -> None:
         token = "hush"
 
@@ -98,8 +79,10 @@ class AttemptTests(unittest.TestCase):
 
         self.executor.in_loop(gate.wait)
         self.start(record).cancel("CANCELLED")
+        self.assertTrue(self.outcome().not_started)
         gate.set()
-        self.assertTrue(self.outcome().stopped)
+        self.start(lambda job: asyncio.sleep(0))
+        self.outcome()
         self.assertEqual([], calls)
 
     def test_the_end_of_the_applications_loop_is_an_interruption(self) -> None:
@@ -139,6 +122,53 @@ class AttemptTests(unittest.TestCase):
             actual = (last.stopped, last.unfinished.output_json, last.unfinished.checkpoint_advanced, last.output_json)
             self.assertEqual((True, "7", True, "") if checks else (False, "", False, "8"), actual)
 
+    def test_an_asynchronous_handler_that_returns_on_cancellation_is_unfinished(self) -> None:
+        started = threading.Event()
+
+        async def wait(job: Context) -> int:
+            with contextlib.suppress(asyncio.CancelledError):
+                started.set()
+                await asyncio.Event().wait()
+            return 7
+
+        attempt = self.start(wait)
+        started.wait(60)
+        attempt.cancel("SHUTDOWN")
+        self.assertEqual("7", self.outcome().unfinished.output_json)
+
+    def test_during_a_shutdown_only_an_unexpected_exception_is_an_interruption(self) -> None:
+        def decline(job: Context) -> None:
+            raise TaskError("No.", code="DECLINED")
+
+        for function, expected in ((lambda job: 1 / 0, ""), (decline, "DECLINED"), (lambda job: object(), "INVALID_RESULT")):
+            self.start(function, is_stopping=lambda: True)
+            outcome = self.outcome()
+            self.assertEqual((expected, not expected), (outcome.failure.code, outcome.stopped))
+
+    def test_an_exception_just_before_the_signal_is_an_interruption(self) -> None:
+        self.start(lambda job: 1 / 0, is_stopping=iter([False, True]).__next__)
+        self.assertTrue(self.outcome().stopped)
+
+    def test_an_attempt_without_a_thread_is_handed_back_and_stalls_the_worker(self) -> None:
+        with mock.patch.object(threading.Thread, "start", side_effect=RuntimeError):
+            self.start(lambda job: None)
+        self.assertTrue(self.outcome().not_started)
+        self.assertTrue(self.executor.is_stalled)
+        for _ in range(30):
+            self.executor.tick()
+        self.assertFalse(self.executor.is_stalled)
+
+    def test_a_frozen_exception_keeps_its_meaning(self) -> None:
+        @dataclasses.dataclass(frozen=True)
+        class Declined(PermanentError):
+            code: str = "DECLINED"
+
+        def charge(job: Context) -> None:
+            raise Declined
+
+        self.start(charge)
+        self.assertEqual("DECLINED", self.outcome().failure.code)
+
     def test_missing_arguments_are_retried_only_for_jobs(self) -> None:
         for task_id, is_permanent in [("swim-job", False), ("mail", True)]:
             self.start(lambda job, to: None, task_id)
@@ -154,3 +184,54 @@ class AttemptTests(unittest.TestCase):
         entries = [message.log.text for message in outbox.take(2)]
         self.assertEqual((f"{100_001 - len(entries)} entries were dropped.", "99999"), (entries[0], entries[-1]))
         self.assertLess(len(entries), 5_000)
+
+
+class MiddlewareTests(AttemptCase):
+    def test_middleware_wraps_every_kind_of_handler_in_order_and_cannot_suppress_an_exception(self) -> None:
+        tenant: contextvars.ContextVar[str] = contextvars.ContextVar("tenant")
+        events: list[str] = []
+
+        def layer(name: str) -> Any:
+            @contextlib.contextmanager
+            def wrap(job: Context) -> Iterator[None]:
+                token = tenant.set(name)
+                try:
+                    yield
+                except ValueError as error:
+                    events.append(f"{name} saw {error} in {job.handler}")
+                tenant.reset(token)
+
+            return wrap
+
+        def fail(job: Context) -> None:
+            raise ValueError(tenant.get())
+
+        async def fail_later(job: Context) -> None:
+            await asyncio.sleep(0)
+            fail(job)
+
+        for function in (fail, fail_later, lambda job: fail_later(job)):
+            events.clear()
+            self.start(function, middleware=[layer("outer"), layer("inner")])
+            self.assertEqual("ValueError", self.outcome().failure.code)
+            self.assertEqual(["inner saw inner in a:b", "outer saw inner in a:b"], events)
+
+    def test_middleware_can_fail_an_attempt_whose_handler_has_returned(self) -> None:
+        @contextlib.contextmanager
+        def commit(job: Context) -> Iterator[None]:
+            yield
+            raise TaskError("The commit failed.", code="CONFLICT")
+
+        self.start(lambda job: 1, middleware=[commit])
+        self.assertEqual("CONFLICT", self.outcome().failure.code)
+
+    def test_middleware_of_another_form_is_rejected_at_startup(self) -> None:
+        def bare(job: Context) -> Iterator[None]:
+            yield
+
+        async def later(job: Context) -> Any:
+            yield
+
+        for layer in (bare, contextlib.asynccontextmanager(later), None):
+            with self.assertRaisesRegex(TypeError, "contextmanager"):
+                Swim("127.0.0.1:1", token="").worker([handler("a:b")(lambda job: None)], middleware=[layer])

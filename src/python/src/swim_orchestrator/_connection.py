@@ -6,16 +6,20 @@ from collections.abc import Iterator
 from ._grpc import Stream
 from ._messages import Message
 from ._outbox import Outbox
+from ._token import Token
 
 
 class Connection:
     """Queues what a stream must send. The queue is bounded in practice, because each attempt is in it only a few times."""
 
-    def __init__(self, number: int, hello: Message) -> None:
+    def __init__(self, number: int, hello: Message, token: Token | None) -> None:
+        self.token = token
         self.stream: Stream | None = None
         # The node's last ping. Until the first one, the node hasn't accepted the stream.
         self.ping: Message | None = None
         self.silent_ticks = 0
+        # The ticks since the worker began to leave this stream for one with a new token, or None.
+        self.renewal_ticks: int | None = None
         self._number = number
         self._hello = hello
         self._queue: queue.SimpleQueue[Message | Outbox | None] = queue.SimpleQueue()
@@ -29,7 +33,11 @@ class Connection:
         while (item := self._queue.get()) is not None:
             yield from item.take(self._number) if isinstance(item, Outbox) else [item]
 
+    def finish(self) -> None:
+        """Sends what is queued, and then ends the worker's side of the stream."""
+        self._queue.put(None)
+
     def close(self) -> None:
         if self.stream:
             self.stream.cancel()
-        self._queue.put(None)
+        self.finish()

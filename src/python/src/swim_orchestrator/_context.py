@@ -1,6 +1,5 @@
 """Defines what a handler knows about its attempt, and how it reports to the cluster."""
 
-import contextvars
 import json
 import logging
 import math
@@ -9,14 +8,14 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from ._copies import current
 from ._durations import Duration, to_milliseconds
 from ._errors import Cancelled, PermanentError
 from ._json_writer import write_json
 from ._outbox import Outbox
+from ._recorder import Recorder
 
 _CHECKPOINT_BYTES_MAX = 32 * 1024
-
-current: contextvars.ContextVar["Context | None"] = contextvars.ContextVar("swim_orchestrator.current", default=None)
 
 
 class _CancelReason:
@@ -38,7 +37,8 @@ class _CancelReason:
 class Context:
     """The first argument of every handler. Its methods are thread-safe, and only `sleep` blocks.
 
-    To call a handler in a unit test, create a context with the attributes that the handler reads: `Context(attempt=2)`.
+    To call a handler in a unit test, create a context with the attributes that the handler reads: `Context(attempt=2)`. Such a context
+    also has `logs`, `progress_reports`, `checkpoints` and `simulate_cancellation`, which raise AttributeError in a worker.
 
     Attributes:
         handler: The name under which the handler was called.
@@ -49,7 +49,7 @@ class Context:
         is_last_attempt: Whether the task fails permanently if this attempt fails.
         idempotency_key: A key that is the same for every attempt. Pass it to other systems, so that a retry repeats no effect.
         fencing_token: A number that increases each time the task is assigned.
-        headers: The headers of the submission.
+        headers: The headers of the submission. Jobs and workflows that the handler enqueues inherit them.
         traceparent: The W3C trace context of the submitter, or an empty string.
         tracestate: The W3C tracestate that accompanies traceparent.
         last_checkpoint: The checkpoint that this attempt or an earlier one saved last, as plain JSON values, or None.
@@ -70,8 +70,8 @@ class Context:
     last_checkpoint: Any = field(default=None, repr=False)
     cancel_reason: _CancelReason = _CancelReason()
     _has_seen_cancellation: bool = field(default=False, init=False, repr=False)
-    _labels: str = field(default="", repr=False)
-    _outbox: Outbox = field(default_factory=Outbox, repr=False)
+    _hidden_headers: Mapping[str, str] = field(default_factory=dict, repr=False)
+    _outbox: Outbox = field(default_factory=Recorder, repr=False)
     _woken: threading.Event = field(default_factory=threading.Event, init=False, repr=False)
 
     @property
@@ -110,6 +110,46 @@ class Context:
     def extend_deadline(self, duration: Duration) -> None:
         """Extends the timeout, so that the attempt can run for at least this long from now."""
         self._outbox.extend(to_milliseconds(duration, "duration") / 1000)
+
+    @property
+    def logs(self) -> list[tuple[str, str]]:
+        """In a unit test, the level and the text of each call of `log`."""
+        return self._recorder().logs
+
+    @property
+    def progress_reports(self) -> list[tuple[float, str]]:
+        """In a unit test, the fraction and the message of each call of `progress`."""
+        return self._recorder().progress_reports
+
+    @property
+    def checkpoints(self) -> list[Any]:
+        """In a unit test, each saved checkpoint, as a later attempt would find it in `last_checkpoint`."""
+        return self._recorder().checkpoints
+
+    def simulate_cancellation(self, reason: str = "CANCELLED", *, after_checkpoints: int = 0) -> None:
+        """In a unit test, tells the handler to stop. To test how an asynchronous handler reacts to CancelledError, also cancel its task.
+
+        Args:
+            reason: The value for `cancel_reason`.
+            after_checkpoints: Postpones the cancellation until the handler has saved this many checkpoints.
+        """
+        recorder = self._recorder()
+
+        def cancel_if_due() -> None:
+            if len(recorder.checkpoints) >= after_checkpoints:
+                self._cancel(reason)
+
+        recorder.on_checkpoint = cancel_if_due
+        cancel_if_due()
+
+    def _cancel(self, reason: str) -> None:
+        self.cancel_reason = reason
+        self._woken.set()
+
+    def _recorder(self) -> Recorder:
+        if not isinstance(self._outbox, Recorder):
+            raise AttributeError("This member exists only on a Context that a unit test has created, and not in a worker.")
+        return self._outbox
 
 
 class AttemptLogHandler(logging.Handler):

@@ -2,16 +2,19 @@
 
 import asyncio
 import contextlib
-import os
 from collections.abc import Iterator
 from typing import Any
 
 import grpc
 
 from ._errors import SwimError
+from ._hosts import check_process as check_process
+from ._hosts import is_forked as is_forked
+from ._hosts import prepare_process
 from ._messages import Message, NodeMessage, WorkerMessage, parse_error, response_class
 from ._settings import Address
 from ._token import Token
+from ._tracing import trace_metadata
 from ._trust import establish_trust, tls_failed, unreachable
 
 _OPTIONS: list[tuple[str, object]] = [
@@ -26,23 +29,6 @@ _OPTIONS: list[tuple[str, object]] = [
 ]
 _OVERLOAD_CODES = ("BUSY", "QUEUE_FULL", "RATE_LIMITED")
 _BROKEN_CONNECTION_STATUSES = ("UNAVAILABLE", "CANCELLED", "INTERNAL", "UNKNOWN")
-
-# The process that has started gRPC's threads.
-_owner: int | None = None
-
-
-def is_forked() -> bool:
-    """Returns True in a process that was forked after gRPC had started. Using gRPC there can hang or crash."""
-    return _owner not in (None, os.getpid())
-
-
-def check_process() -> None:
-    """Raises RuntimeError if this process can't use gRPC."""
-    if is_forked():
-        raise RuntimeError(
-            "This process was forked after its parent had connected to Swim, which gRPC doesn't support. Make the first call after "
-            "the fork, or use multiprocessing's 'spawn' or 'forkserver' method."
-        )
 
 
 def error_of(details: Message, is_unavailable: bool = False) -> SwimError:
@@ -59,13 +45,12 @@ class Channel:
     """A connection to one node. With TLS, creating it blocks for a handshake, and raises SwimError if the node isn't trusted."""
 
     def __init__(self, address: Address, token: Token | None, timeout: float) -> None:
-        global _owner
         check_process()
         self._address = address
         self._methods: dict[str, Any] = {}
         self.pin = token.pin if token else None
         trust = establish_trust(address, token, timeout) if token else None
-        _owner = os.getpid()
+        prepare_process()
         if trust is None:
             self._channel = grpc.insecure_channel(f"dns:///{address}", _OPTIONS)
         else:
@@ -131,7 +116,7 @@ class Stream:
 
 
 def _metadata_of(token: Token | None) -> list[tuple[str, str]]:
-    return [("authorization", f"Bearer {token.text}")] if token else []
+    return [*trace_metadata(), ("authorization", f"Bearer {token.text}")] if token else trace_metadata()
 
 
 def _describe(failure: Any, address: Address) -> SwimError:

@@ -83,6 +83,12 @@ class Outbox:
             self._with_stopped = {"unfinished": {"output_json": output_json, "checkpoint_advanced": has_advanced}}
             self.end("stopped", True)
 
+    def end_not_started(self) -> None:
+        """Queues the final message of an attempt whose handler was never called, which the node doesn't count as a failure."""
+        with self._lock:
+            self._with_stopped = {"not_started": True}
+            self.end("stopped", True)
+
     def flush(self) -> None:
         with self._lock:
             if (self._unsent or self._log) and not self._is_queued and time.monotonic() >= self._next_send:

@@ -10,10 +10,11 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any, Literal, TypedDict, Unpack
 
-from ._context import current
+from ._copies import current, reject_other_copy
 from ._documents import Document, fields_of_workflow
 from ._durations import Duration, to_milliseconds
 from ._handler import Call, Handler, Target
+from ._headers import inherited_headers
 from ._json_writer import members_of, write_json
 from ._messages import EnqueueJobRequest, Message, SubmitWorkflowRequest
 from ._sensitive import HEADER
@@ -34,7 +35,7 @@ _latest_us = 0
 class _CommonOptions(TypedDict, total=False):
     key: str | None
     namespace: str | None
-    headers: Mapping[str, str] | None
+    headers: Mapping[str, str | None] | None
     labels: Mapping[str, str] | None
     consistency: Literal["any", "majority"] | None
     ack: Literal["hinted", "local", "k", "all"] | None
@@ -46,7 +47,7 @@ class SubmitOptions(_CommonOptions, total=False):
     Attributes:
         key: The idempotency key. Submitting it again returns the same workflow.
         namespace: The namespace, instead of the client's.
-        headers: The headers to pass to every handler.
+        headers: The headers to pass to every handler. They override those of the running job, and the value None removes one.
         labels: The labels by which you can filter workflows.
         consistency: Overrides the document's consistency.
         ack: How many nodes must have stored the workflow before the call returns.
@@ -76,7 +77,7 @@ class JobOptions(_CommonOptions, total=False):
         concurrency_key: Jobs with the same concurrency key run one at a time.
         failure_handler: The name of the handler to call if the job fails permanently.
         namespace: The namespace, instead of the client's.
-        headers: The headers to pass to the handler.
+        headers: The headers to pass to the handler. They override those of the running job, and the value None removes one.
         labels: The labels by which you can filter jobs.
         consistency: With "majority", the job can't run on both sides of a network partition.
         ack: How many nodes must have stored the job before the call returns.
@@ -102,6 +103,7 @@ class JobRequest:
     """One job for `enqueue_many`. It takes the same arguments as `enqueue`, and serializes them immediately."""
 
     def __init__(self, handler: Target[Any] | str, arguments: object = None, **options: Unpack[JobOptions]) -> None:
+        reject_other_copy(handler, Target)
         if isinstance(handler, Call):
             if arguments is not None:
                 raise TypeError(f"The arguments of {handler.handler.name} are already bound. Don't pass them to enqueue too.")
@@ -113,6 +115,7 @@ class JobRequest:
         self._result_hint: Any = Any
         self._message = EnqueueJobRequest()
         _apply(self._message, options, JobOptions)
+        self._explicit_headers = dict(options.get("headers") or {})
         if isinstance(handler, Handler):
             handler._parameters.check_record(arguments)
             members = handler._parameters.prepare(members)
@@ -141,11 +144,11 @@ class JobRequest:
         else:
             request.key, request.key_is_generated = new_key(), True
         _name_origin(request)
-        _inherit_labels(request)
+        request.headers.update(inherited_headers(self._explicit_headers))
         return request
 
 
-def submit_request(document: Document, input: object, options: Mapping[str, object], namespace: str) -> Message:
+def submit_request(document: Document, input: object, options: Mapping[str, Any], namespace: str) -> Message:
     """Returns a request that has an idempotency key, and so is safe to repeat."""
     request = SubmitWorkflowRequest(namespace=namespace, **fields_of_workflow(document, input))
     request.format = "json" if isinstance(document, Mapping) else ""
@@ -155,14 +158,8 @@ def submit_request(document: Document, input: object, options: Mapping[str, obje
         request.call_id, request.call_is_new = _new_call_id(), True
     request.idempotency_key = request.idempotency_key or new_key()
     _name_origin(request)
-    _inherit_labels(request)
+    request.headers.update(inherited_headers(options.get("headers")))
     return request
-
-
-def _inherit_labels(request: Message) -> None:
-    """Passes the running job's labels on in an internal header, which doesn't count toward the limits of the other headers."""
-    if (job := current.get()) and job._labels:
-        request.headers["swim-labels"] = job._labels
 
 
 def _name_origin(request: Message) -> None:
@@ -219,6 +216,8 @@ def _field_of(name: str, value: Any) -> tuple[str, object]:
         if not isinstance(value, datetime) or value.utcoffset() is None:
             raise ValueError("'at' must be a datetime with a time zone. Use datetime.now(UTC), or astimezone() for local time.")
         return "at_unix_ms", max(0, round(value.timestamp() * 1000))
+    if name == "headers" and isinstance(value, Mapping):
+        return name, {header: text for header, text in value.items() if text is not None}
     # The API reads these values as "not set", which would silently drop the duplicate check, the dependency or the limit.
     if (name in ("key", "after") and value == "") or (name == "attempts" and value == 0):
         raise ValueError(f"{name} can't be {value!r}. Pass None to leave it unset.")

@@ -6,8 +6,7 @@ import math
 import random
 import threading
 import time
-from collections.abc import Mapping
-from typing import Any
+from collections.abc import Callable
 
 from ._attempt import Attempt
 from ._connection import Connection
@@ -15,10 +14,10 @@ from ._durations import backoff
 from ._errors import SwimError
 from ._executor import Executor
 from ._grpc import Channel
-from ._handler import Handler
 from ._messages import Message, WorkerMessage
 from ._outbox import Outbox
 from ._settings import Address, Settings
+from ._token import Token
 from ._trust import unreachable
 
 TICK = 0.1
@@ -29,6 +28,14 @@ _SILENCE = 4.0
 # Silence is counted in ticks instead of elapsed time, so that a process that was suspended first reads what has arrived.
 _SILENT_TICKS_MAX = round(_SILENCE / TICK)
 _TICKS_TO_CATCH_UP = 3
+
+_TICKS_BETWEEN_TOKEN_READS = 10
+
+# The ticks that a node has to drain and close a stream whose token was replaced.
+_RENEWAL_TICKS_MAX = 20
+
+# The seconds until a new token that was rejected is tried again. Its cluster key may not have reached every node yet.
+_TOKEN_RETRY_DELAY = 60.0
 
 _TOKEN_CODES = ("PERMISSION_DENIED", "UNAUTHENTICATED", "TOKEN_REQUIRED", "TOKEN_INVALID", "TOKEN_EXPIRED", "TOKEN_REVOKED", "TLS_REQUIRED")
 
@@ -41,10 +48,10 @@ class Session:
     Attempts outlive streams: each stays until a node releases it. One thread calls `stay_connected`, and another calls `tick`.
     """
 
-    def __init__(self, settings: Settings, hello: Message, handlers: Mapping[str, Handler[..., Any]], executor: Executor) -> None:
+    def __init__(self, settings: Settings, hello: Message, executor: Executor, new_attempt: Callable[[Message, Outbox], Attempt]) -> None:
         self._settings = settings
         self._hello = hello
-        self._handlers = handlers
+        self._new_attempt = new_attempt
         self._executor = executor
         self._lock = threading.Lock()
         self._attempts: dict[str, Attempt] = {}
@@ -54,6 +61,12 @@ class Session:
         self._was_accepted = False
         self._lease_ends_at = math.inf
         self._ticks_since_ping = 0
+        self._ticks = 0
+        self._is_stalled = False
+        self._numbers = itertools.count(1)
+        self._accepted_token: Token | None = None
+        self._rejected_token: Token | None = None
+        self._token_retry_at = 0.0
 
     @property
     def is_connected(self) -> bool:
@@ -73,8 +86,8 @@ class Session:
         servers = random.SystemRandom().sample(self._settings.servers, len(self._settings.servers))
         failures = 0
         errors: dict[Address, SwimError] = {}
-        for number, address in enumerate(itertools.cycle(servers), start=1):
-            was_accepted, errors[address] = self._connect(number, address)
+        for address in itertools.cycle(servers):
+            was_accepted, errors[address] = self._use_node(address)
             if self._closed.is_set():
                 return
             if not self._was_accepted and (rejection := next(filter(self._is_hopeless, errors.values()), None)):
@@ -98,6 +111,8 @@ class Session:
             connection.silent_ticks += 1
             if connection.silent_ticks > _SILENT_TICKS_MAX:
                 connection.close()
+            self._check_token(connection)
+        self._check_stall()
         if is_lease_lost and (count := sum(attempt.cancel("LEASE_LOST") for attempt in attempts)):
             _log.warning("Cancelled %d attempts, because no node has answered and their lease has ended.", count)
         for attempt in attempts:
@@ -128,15 +143,67 @@ class Session:
     def _is_hopeless(self, error: SwimError) -> bool:
         return error.code == "INVALID_ARGUMENT" or (error.code in _TOKEN_CODES and not self._settings.can_change)
 
-    def _connect(self, number: int, address: Address) -> tuple[bool, SwimError]:
-        """Serves one stream. Returns whether the node accepted it, and why it ended."""
-        token = self._settings.read_token()
+    def _check_stall(self) -> None:
+        self._executor.tick()
+        with self._lock:
+            was_stalled, self._is_stalled = self._is_stalled, self._executor.is_stalled
+            if was_stalled == self._is_stalled:
+                return
+            # The node must hear of the stall first, or it would assign the returned tasks to this worker again.
+            if self._connection and self._connection.ping is not None:
+                self._connection.send(self._heartbeat())
+            attempts = list(self._attempts.values())
+        if was_stalled:
+            _log.info("The worker takes tasks again.")
+            return
+        count = sum(attempt.hand_back() for attempt in attempts)
+        # A worker with one slot can block without delaying another task.
+        level = logging.DEBUG if self._hello.total_slots == 1 else logging.WARNING
+        _log.log(level, "The worker takes no tasks for now, and has returned %d to the cluster. %s", count, self._executor.describe_stall())
+
+    def _heartbeat(self) -> Message:
+        return WorkerMessage(heartbeat=True, stalled=self._is_stalled)
+
+    def _check_token(self, connection: Connection) -> None:
+        """Replaces a stream whose token file has changed, because a stream keeps the grants with which it was opened."""
+        self._ticks += 1
+        if connection.renewal_ticks is not None:
+            connection.renewal_ticks += 1
+            if connection.renewal_ticks > _RENEWAL_TICKS_MAX:
+                connection.close()
+        elif self._ticks % _TICKS_BETWEEN_TOKEN_READS == 0 and connection.ping is not None:
+            token = self._settings.read_token()
+            if token != connection.token and (token != self._rejected_token or time.monotonic() >= self._token_retry_at):
+                _log.info("The token file has changed, so the worker reconnects.")
+                connection.renewal_ticks = 0
+                # An assignment that was on its way when the stream closed would count as lost.
+                connection.send(WorkerMessage(drain=True))
+
+    def _use_node(self, address: Address) -> tuple[bool, SwimError]:
+        """Stays with one node through changes of the token. Returns whether it accepted a stream, and why the last one ended."""
+        was_accepted = False
+        while True:
+            token = self._settings.read_token()
+            connection, error = self._connect(address, token)
+            # A mistake in the token file must not cost the running attempts their leases.
+            if connection is None and self._accepted_token not in (None, token) and error.code in (*_TOKEN_CODES, "TLS_FAILED"):
+                if token != self._rejected_token:
+                    _log.warning("The worker's new token was rejected, so it tries the previous one. %s", error)
+                self._rejected_token, self._token_retry_at = token, time.monotonic() + _TOKEN_RETRY_DELAY
+                connection, last_error = self._connect(address, self._accepted_token)
+                error = last_error if connection else error
+            was_accepted = was_accepted or connection is not None
+            if connection is None or connection.renewal_ticks is None or self._closed.is_set():
+                return was_accepted, error
+
+    def _connect(self, address: Address, token: Token | None) -> tuple[Connection | None, SwimError]:
+        """Serves one stream. Returns its connection if the node accepted it, and why it ended."""
         try:
             channel = Channel(address, token, _SILENCE)
         except SwimError as error:
-            return False, error
+            return None, error
         hello = WorkerMessage(hello=self._hello)
-        connection = Connection(number, hello)
+        connection = Connection(next(self._numbers), hello, token)
         try:
             with self._lock:
                 if not self._closed.is_set():
@@ -154,7 +221,7 @@ class Session:
                 self._connection = None
             connection.close()
             channel.close()
-        return connection.ping is not None, reason
+        return None if connection.ping is None else connection, reason
 
     def _receive(self, connection: Connection, message: Message) -> None:
         connection.silent_ticks = 0
@@ -180,23 +247,29 @@ class Session:
             # A heartbeat invites assignments, so the request to drain goes first.
             if is_first and self._is_draining:
                 connection.send(WorkerMessage(drain=True))
-            connection.send(WorkerMessage(heartbeat=True))
+            connection.send(self._heartbeat())
+            if ping.drained and connection.renewal_ticks is not None:
+                connection.finish()
             if not is_first:
                 return
-            self._was_accepted = True
+            self._was_accepted, self._accepted_token = True, connection.token
             # Running attempts go first, so that their deadline extensions don't wait behind large results.
             for attempt in sorted(self._attempts.values(), key=lambda attempt: attempt.outbox.has_ended):
                 connection.send(attempt.outbox)
         _log.info("Worker %s is connected to node %s.", self._hello.worker_id, ping.node)
 
     def _start(self, token: str, assignment: Message) -> None:
-        attempt = Attempt(assignment, self._handlers.get(assignment.tool), Outbox(token, self._wake), self._executor)
+        attempt = self._new_attempt(assignment, Outbox(token, self._wake))
         with self._lock:
             if self._closed.is_set():
                 return
             self._attempts[token] = attempt
+            is_stalled = self._is_stalled
         _check_lease(attempt)
-        attempt.start()
+        if is_stalled:
+            attempt.hand_back()
+        else:
+            attempt.start()
 
     def _wake(self, outbox: Outbox) -> None:
         # Log entries are sent only once, and would be lost on a stream that the node rejects. The first ping queues every outbox.

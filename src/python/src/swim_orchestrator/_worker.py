@@ -1,7 +1,9 @@
 """Defines the worker's life cycle: startup, signals and graceful shutdown."""
 
 import asyncio
+import atexit
 import contextlib
+import inspect
 import logging
 import os
 import secrets
@@ -13,11 +15,14 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from types import FrameType
 from typing import Any
 
-from ._attempt import SHUTDOWN
-from ._executor import Executor
-from ._grpc import check_process
-from ._handler import Handler
+from ._attempt import SHUTDOWN, Attempt
+from ._copies import reject_other_copy
+from ._executor import Executor, abandon_pool_threads
+from ._handler import Handler, Target
+from ._hosts import check_process, is_forked, prepare_process, uses_gevent
 from ._messages import Message, WorkerHello
+from ._middleware import Middleware, validate
+from ._outbox import Outbox
 from ._session import TICK, Session
 from ._settings import Settings, variable
 
@@ -34,6 +39,7 @@ class Worker:
 
     Each synchronous handler runs on its own thread, and asynchronous handlers share one event loop. The connection has separate
     threads, so a handler that blocks keeps its lease. The exception is C code that holds the GIL for many seconds.
+    While the event loop has been blocked for three seconds, the worker returns the tasks that haven't started, and takes no others.
     """
 
     def __init__(
@@ -44,6 +50,7 @@ class Worker:
         total_slots: int | None,
         capabilities: Sequence[str],
         drain_timeout: float,
+        middleware: Iterable[Middleware] = (),
     ) -> None:
         for name, count in {"slots": slots, "total_slots": 1 if total_slots is None else total_slots}.items():
             if not isinstance(count, int) or not 1 <= count <= _SLOTS_MAX:
@@ -51,6 +58,7 @@ class Worker:
         self._handlers: dict[str, Handler[..., Any]] = {}
         pools: dict[str, list[Message]] = {}
         for handler in [handlers] if callable(handlers) else handlers:
+            reject_other_copy(handler, Target)
             if not isinstance(handler, Handler):
                 raise TypeError(f'{handler!r} is not a handler. Make @handler("pool:task") the outermost decorator of its function.')
             for name, task in handler._declare():
@@ -65,6 +73,7 @@ class Worker:
             capabilities=[capabilities] if isinstance(capabilities, str) else capabilities,
             total_slots=total_slots,
         )
+        self._middleware = validate(middleware)
         self._settings = settings
         self._drain_timeout = drain_timeout
         self._session: Session | None = None
@@ -117,7 +126,7 @@ class Worker:
             raise failure
 
     def start(self) -> None:
-        """Starts the worker in the background. Call `stop` before the process exits, or use the worker in a `with` statement."""
+        """Starts the worker in the background. It shuts down gracefully when you call `stop`, or when the interpreter exits."""
         self._start(None)
 
     def stop(self, *, wait: bool = True) -> None:
@@ -136,9 +145,29 @@ class Worker:
             raise RuntimeError("A worker can be started only once. Create a new one.")
         host = socket.gethostname().encode("ascii", "ignore").decode()[:64]
         self._hello.worker_id = variable("SWIM_WORKER_ID") or f"{host}-{os.getpid()}-{secrets.token_hex(3)}"
+        if loop is None and uses_gevent():
+            self._reject_async_handlers()
+        prepare_process()
         executor = Executor(loop)
-        self._session = Session(self._settings, self._hello, self._handlers, executor)
+
+        def new_attempt(assignment: Message, outbox: Outbox) -> Attempt:
+            handler = self._handlers.get(assignment.tool)
+            return Attempt(assignment, handler, outbox, executor, self._middleware, lambda: self._stop_requests > 0)
+
+        self._session = Session(self._settings, self._hello, executor, new_attempt)
+        atexit.register(self._stop_at_exit)
         threading.Thread(target=self._supervise, args=(self._session, executor), name="swim-worker", daemon=True).start()
+
+    def _reject_async_handlers(self) -> None:
+        # Greenlets share one thread, so all of them would appear to run inside the event loop.
+        for name, handler in self._handlers.items():
+            if inspect.iscoroutinefunction(handler._function):
+                raise RuntimeError(f"{name} is asynchronous, but gevent has patched this process. Use 'def', or a worker without gevent.")
+
+    def _stop_at_exit(self) -> None:
+        # A forked process inherits this callback, but not the worker's threads.
+        if not is_forked():
+            self.stop()
 
     def _wait(self) -> None:
         # Python runs signal handlers only on the main thread, which a signal doesn't always wake.
@@ -159,6 +188,7 @@ class Worker:
             session.close()
         finally:
             executor.close()
+            atexit.unregister(self._stop_at_exit)
             self._finished.set()
 
     def _read(self, session: Session) -> None:
@@ -179,6 +209,7 @@ class Worker:
             # An assignment can still be on its way, so this is repeated.
             if count := session.cancel_all(SHUTDOWN):
                 _log.warning("Cancelled %d attempts, because the worker is shutting down.", count)
+                abandon_pool_threads()
             return session.is_drained or self._stop_requests > 2 or time.monotonic() >= grace_end
 
         self._tick_until(session, has_stopped)

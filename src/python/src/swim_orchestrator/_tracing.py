@@ -1,0 +1,73 @@
+"""Passes the W3C trace context on, and runs attempts in spans if OpenTelemetry is installed. The spans match those of .NET workers."""
+
+import contextlib
+import importlib
+import logging
+from collections.abc import Iterator
+from typing import Any
+
+from ._context import Context
+from ._copies import current
+
+try:
+    _trace: Any = importlib.import_module("opentelemetry.trace")
+    _propagator = importlib.import_module("opentelemetry.trace.propagation.tracecontext").TraceContextTextMapPropagator()
+    # Until the application sets a provider, this is a proxy.
+    _tracer = _trace.get_tracer("Swim")
+except ImportError:
+    _trace = None
+
+_log = logging.getLogger(__package__)
+
+
+def trace_metadata() -> list[tuple[str, str]]:
+    """Returns the gRPC metadata that continues the trace of the active span, or else that of the running attempt."""
+    headers: dict[str, str] = {}
+    if _trace:
+        _propagator.inject(headers)
+    if not headers and (job := current.get()):
+        headers = _headers_of(job)
+    # gRPC would reject the whole call for any other character.
+    return [(name, value) for name, value in headers.items() if value and value.isascii() and value.isprintable()]
+
+
+@contextlib.contextmanager
+def attempt_span(job: Context) -> Iterator[None]:
+    """Makes a child of the submitter's span the active span."""
+    with contextlib.ExitStack() as stack:
+        if _trace:
+            try:
+                stack.enter_context(_start_span(job))
+            except Exception:
+                _log.exception("The span of %s could not be started.", job.handler)
+        yield
+
+
+def record_failure(code: str, message: str | None, error: BaseException | None) -> None:
+    """Marks the active span as failed. Pass None for a message or exception that can contain sensitive values."""
+    if _trace and (span := _trace.get_current_span()).is_recording():
+        span.set_status(_trace.Status(_trace.StatusCode.ERROR, message))
+        span.set_attribute("error.type", code)
+        if error is not None:
+            span.record_exception(error)
+
+
+def _start_span(job: Context) -> Any:
+    attributes = {
+        "messaging.system": "swim",
+        "messaging.operation.name": "process",
+        "messaging.operation.type": "process",
+        "messaging.destination.name": job.handler.partition(":")[0],
+        "messaging.message.id": job.workflow_id,
+        "swim.workflow.id": job.workflow_id,
+        "swim.task.id": job.task_id,
+        "swim.attempt": job.attempt,
+    }
+    parent = _propagator.extract(_headers_of(job))
+    return _tracer.start_as_current_span(
+        job.handler, parent, _trace.SpanKind.CONSUMER, attributes, record_exception=False, set_status_on_exception=False
+    )
+
+
+def _headers_of(job: Context) -> dict[str, str]:
+    return {"traceparent": job.traceparent, "tracestate": job.tracestate}
