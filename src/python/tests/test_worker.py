@@ -84,6 +84,7 @@ class WorkerTests(unittest.TestCase):
         with self.assertLogs("swim_orchestrator", "WARNING") as logs, mock.patch.object(_executor, "_STALL_TICKS", 1_000_000):
             stream = self.start(block)
             stream.reply(token="waiting", assignment={"tool": "a:b"})
+            stream.reply(token="once", assignment={"tool": "a:b", "at_most_once": True})
             stream.reply(ping={"lease_ms": 600_000})
             self.assertFalse(stream.next().stalled)
             _executor._STALL_TICKS = 5
@@ -92,11 +93,12 @@ class WorkerTests(unittest.TestCase):
             stream.reply(token="late", assignment={"tool": "a:b"})
             self.assertTrue(stream.next().not_started)
             self.gate.set()
-            missing = {("heartbeat", False), ("output_json", False)}
+            missing = {("heartbeat", ""), ("output_json", "running"), ("output_json", "once")}
             while missing:
                 message = stream.next()
-                missing.discard((message.WhichOneof("kind"), message.stalled))
-        self.assertEqual(1, self.calls)
+                if not message.stalled:
+                    missing.discard((message.WhichOneof("kind"), message.token))
+        self.assertEqual(2, self.calls)
         self.assertRegex(logs.output[0], "(?s)a:b is blocking.*in block")
 
     def test_attempts_survive_a_new_token_even_if_it_is_rejected(self) -> None:
@@ -104,6 +106,9 @@ class WorkerTests(unittest.TestCase):
         with self.assertLogs("swim_orchestrator", "WARNING"):
             for token, expected in (("rejected", ["rejected", "first"]), ("second", ["second"])):
                 self.settings.read_token.return_value = token
+                stream.reply(ping={"lease_ms": 600_000})
+                self.assertTrue(stream.next().stalled)
+                stream.reply(ping={"lease_ms": 600_000})
                 for used in expected:
                     stream = self.streams.get(timeout=60)
                     self.assertEqual((used, ["running"]), (stream.token, stream.hello.tokens))

@@ -18,8 +18,9 @@ class Connection:
         # The node's last ping. Until the first one, the node hasn't accepted the stream.
         self.ping: Message | None = None
         self.silent_ticks = 0
-        # The ticks since the worker began to leave this stream for one with a new token, or None.
-        self.renewal_ticks: int | None = None
+        # Whether the worker is leaving this stream for one with a new token.
+        self.is_renewing = False
+        self.is_finished = False
         self._number = number
         self._hello = hello
         self._queue: queue.SimpleQueue[Message | Outbox | None] = queue.SimpleQueue()
@@ -35,6 +36,7 @@ class Connection:
 
     def finish(self) -> None:
         """Sends what is queued, and then ends the worker's side of the stream."""
+        self.is_finished = True
         self._queue.put(None)
 
     def close(self) -> None:

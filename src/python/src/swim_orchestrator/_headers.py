@@ -22,9 +22,9 @@ def hidden_headers(headers: Mapping[str, str]) -> dict[str, str]:
     return {name: headers[name] for name in _HIDDEN_AND_INHERITED if name in headers}
 
 
-def inherited_headers(explicit: Mapping[str, str | None] | None, *, with_hidden: bool = True) -> dict[str, str]:
+def inherited_headers(explicit: Mapping[str, str | None] | None) -> dict[str, str]:
     """Returns the headers of the running job, if any, except those that a call sets or removes in `explicit`."""
     if (job := current.get()) is None:
         return {}
     headers = {name: value for name, value in job.headers.items() if name not in (explicit or ())}
-    return {**headers, **job._hidden_headers} if with_hidden else headers
+    return {**headers, **job._hidden_headers}

@@ -29,11 +29,6 @@ _SILENCE = 4.0
 _SILENT_TICKS_MAX = round(_SILENCE / TICK)
 _TICKS_TO_CATCH_UP = 3
 
-_TICKS_BETWEEN_TOKEN_READS = 10
-
-# The ticks that a node has to drain and close a stream whose token was replaced.
-_RENEWAL_TICKS_MAX = 20
-
 # The seconds until a new token that was rejected is tried again. Its cluster key may not have reached every node yet.
 _TOKEN_RETRY_DELAY = 60.0
 
@@ -61,7 +56,6 @@ class Session:
         self._was_accepted = False
         self._lease_ends_at = math.inf
         self._ticks_since_ping = 0
-        self._ticks = 0
         self._is_stalled = False
         self._numbers = itertools.count(1)
         self._accepted_token: Token | None = None
@@ -111,7 +105,6 @@ class Session:
             connection.silent_ticks += 1
             if connection.silent_ticks > _SILENT_TICKS_MAX:
                 connection.close()
-            self._check_token(connection)
         self._check_stall()
         if is_lease_lost and (count := sum(attempt.cancel("LEASE_LOST") for attempt in attempts)):
             _log.warning("Cancelled %d attempts, because no node has answered and their lease has ended.", count)
@@ -151,33 +144,31 @@ class Session:
                 return
             # The node must hear of the stall first, or it would assign the returned tasks to this worker again.
             if self._connection and self._connection.ping is not None:
-                self._connection.send(self._heartbeat())
+                self._send_heartbeat(self._connection)
             attempts = list(self._attempts.values())
         if was_stalled:
             _log.info("The worker takes tasks again.")
             return
-        count = sum(attempt.hand_back() for attempt in attempts)
+        count = sum(attempt.hand_back() for attempt in attempts if not attempt.is_at_most_once)
         # A worker with one slot can block without delaying another task.
         level = logging.DEBUG if self._hello.total_slots == 1 else logging.WARNING
         _log.log(level, "The worker takes no tasks for now, and has returned %d to the cluster. %s", count, self._executor.describe_stall())
 
-    def _heartbeat(self) -> Message:
-        return WorkerMessage(heartbeat=True, stalled=self._is_stalled)
+    def _send_heartbeat(self, connection: Connection) -> None:
+        connection.send(WorkerMessage(heartbeat=True, stalled=self._is_stalled or connection.is_renewing))
 
     def _check_token(self, connection: Connection) -> None:
-        """Replaces a stream whose token file has changed, because a stream keeps the grants with which it was opened."""
-        self._ticks += 1
-        if connection.renewal_ticks is not None:
-            connection.renewal_ticks += 1
-            if connection.renewal_ticks > _RENEWAL_TICKS_MAX:
-                connection.close()
-        elif self._ticks % _TICKS_BETWEEN_TOKEN_READS == 0 and connection.ping is not None:
-            token = self._settings.read_token()
-            if token != connection.token and (token != self._rejected_token or time.monotonic() >= self._token_retry_at):
-                _log.info("The token file has changed, so the worker reconnects.")
-                connection.renewal_ticks = 0
-                # An assignment that was on its way when the stream closed would count as lost.
-                connection.send(WorkerMessage(drain=True))
+        """Replaces a stream whose token file has changed, because a stream keeps the grants with which it was opened.
+
+        That takes two pings. The reply to the first stops the assignments, because one that is on its way would count as lost.
+        """
+        if connection.is_renewing:
+            connection.finish()
+            return
+        token = self._settings.read_token()
+        if token != connection.token and (token != self._rejected_token or time.monotonic() >= self._token_retry_at):
+            _log.info("The token file has changed, so the worker reconnects.")
+            connection.is_renewing = True
 
     def _use_node(self, address: Address) -> tuple[bool, SwimError]:
         """Stays with one node through changes of the token. Returns whether it accepted a stream, and why the last one ended."""
@@ -193,7 +184,7 @@ class Session:
                 connection, last_error = self._connect(address, self._accepted_token)
                 error = last_error if connection else error
             was_accepted = was_accepted or connection is not None
-            if connection is None or connection.renewal_ticks is None or self._closed.is_set():
+            if connection is None or not connection.is_renewing or self._closed.is_set():
                 return was_accepted, error
 
     def _connect(self, address: Address, token: Token | None) -> tuple[Connection | None, SwimError]:
@@ -224,7 +215,9 @@ class Session:
         return None if connection.ping is None else connection, reason
 
     def _receive(self, connection: Connection, message: Message) -> None:
-        connection.silent_ticks = 0
+        # A node that keeps a finished stream open counts as silent.
+        if not connection.is_finished:
+            connection.silent_ticks = 0
         kind, attempt = message.WhichOneof("kind"), self._attempts.get(message.token)
         if kind == "ping":
             self._on_ping(connection, message.ping)
@@ -241,15 +234,14 @@ class Session:
                 del self._attempts[message.token]
 
     def _on_ping(self, connection: Connection, ping: Message) -> None:
+        self._check_token(connection)
         with self._lock:
             is_first, connection.ping = connection.ping is None, ping
             self._lease_ends_at, self._ticks_since_ping = time.monotonic() + ping.lease_ms / 1000, 0
             # A heartbeat invites assignments, so the request to drain goes first.
             if is_first and self._is_draining:
                 connection.send(WorkerMessage(drain=True))
-            connection.send(self._heartbeat())
-            if ping.drained and connection.renewal_ticks is not None:
-                connection.finish()
+            self._send_heartbeat(connection)
             if not is_first:
                 return
             self._was_accepted, self._accepted_token = True, connection.token
@@ -266,7 +258,7 @@ class Session:
             self._attempts[token] = attempt
             is_stalled = self._is_stalled
         _check_lease(attempt)
-        if is_stalled:
+        if is_stalled and not attempt.is_at_most_once:
             attempt.hand_back()
         else:
             attempt.start()
