@@ -12,7 +12,7 @@ from unittest import mock
 
 import grpc
 
-from swim_orchestrator import AsyncSwim, BatchError, JobRequest, Swim, SwimError, _grpc
+from swim_orchestrator import AsyncSwim, BatchError, JobRequest, Swim, SwimError, _copies
 from swim_orchestrator._certificate import pin_of, root_in
 from swim_orchestrator._messages import EnqueueJobsRequest, GetWorkflowRequest, response_class
 
@@ -88,7 +88,7 @@ class ClientTests(unittest.TestCase):
         self.assertEqual("k", self.swim.enqueue_many([JobRequest("a:b", key="k")])[0].id)
 
     def test_a_forked_process_gets_advice_instead_of_hanging(self) -> None:
-        with mock.patch.object(_grpc, "_owner", os.getpid() + 1), self.assertRaisesRegex(RuntimeError, "spawn"):
+        with mock.patch.dict(_copies.shared, grpc_process=os.getpid() + 1), self.assertRaisesRegex(RuntimeError, "spawn"):
             self.swim.result("id")
 
     def test_invalid_options_are_explained(self) -> None:

@@ -16,6 +16,7 @@ from ._durations import Duration
 from ._errors import BatchError, Cancelled, PermanentError, Snooze, SwimError, TaskError, WorkflowFailedError
 from ._handler import Call, Handler, handler
 from ._lists import JobQuery
+from ._middleware import Middleware
 from ._requests import JobOptions, JobRequest, SubmitOptions
 from ._schedule_operations import ScheduleInfo
 from ._schedule_requests import JobScheduleOptions, WorkflowScheduleOptions
@@ -43,6 +44,7 @@ __all__ = [
     "JobRequest",
     "JobScheduleOptions",
     "JobState",
+    "Middleware",
     "PermanentError",
     "ScheduleInfo",
     "Schedules",

@@ -58,7 +58,7 @@ class _Server:
     def __init__(self, address: Address) -> None:
         self.address = address
         self._lock = threading.Lock()
-        self._opening = threading.Lock()
+        self._opening: threading.Lock | None = None
         self._channel: Channel | None = None
         self._users: Counter[Channel] = Counter()
         self._failure: tuple[float, SwimError] | None = None
@@ -76,6 +76,9 @@ class _Server:
 
     def open(self, token: Token | None, requested_at: float, deadline: float) -> None:
         """Blocks until there is a channel. Concurrent callers share one handshake, and its failure."""
+        # gevent may patch the process after the client was created. An unpatched lock would block the greenlet that holds it.
+        with self._lock:
+            self._opening = self._opening or threading.Lock()
         if not self._opening.acquire(timeout=max(0, deadline - time.monotonic())):
             raise unreachable(self.address, "timed out")
         try:

@@ -16,6 +16,7 @@ from ._handler import Handler
 from ._json_reader import read_json
 from ._json_writer import write_json
 from ._messages import CancelByKeyRequest, CancelWorkflowRequest, FindWorkflowRequest, Message, SignalWorkflowRequest
+from ._middleware import Middleware
 from ._requests import JobRequest, _new_call_id, new_key, submit_request
 from ._results import ResultWaiter
 from ._runs import call_unless_missing, get_details, retry_run
@@ -97,6 +98,7 @@ class Operations:
         total_slots: int | None = None,
         capabilities: Sequence[str] = (),
         drain_timeout: Duration = 8,
+        middleware: Iterable[Middleware] = (),
     ) -> Worker:
         """Creates a worker with this client's addresses and token. Call its `run` method next.
 
@@ -106,8 +108,11 @@ class Operations:
             total_slots: The number of tasks that the worker runs concurrently across all pools.
             capabilities: Capabilities that tasks can require, such as "gpu".
             drain_timeout: How long a shutdown waits for running handlers before it cancels them.
+            middleware: Functions that take the Context and return a context manager, which wraps each attempt on the handler's own
+                thread or task. The first is the outermost. It can replace the handler's exception, but can't suppress it.
         """
-        return Worker(self._settings, handlers, slots, total_slots, capabilities, to_milliseconds(drain_timeout, "drain_timeout") / 1000)
+        drain_seconds = to_milliseconds(drain_timeout, "drain_timeout") / 1000
+        return Worker(self._settings, handlers, slots, total_slots, capabilities, drain_seconds, middleware)
 
     def close(self) -> None:
         """Closes the client's connections. Workers have their own connections, and keep running."""
