@@ -27,7 +27,8 @@ public static class CommandLine
         terminal = terminal with { Out = new EscapingWriter(terminal.Out), Error = new EscapingWriter(terminal.Error) };
         var root = CreateRoot(terminal);
         var parsed = Parse(root, args);
-        var errors = UsageErrors.Find(parsed).ToList();
+        var errors = EmptyValues.FindErrors(parsed, args).ToList();
+        if (errors.Count == 0) errors.AddRange(UsageErrors.Find(parsed));
         // The environment doesn't matter to --help and --version, which have their own actions.
         if (parsed.CommandResult.Command is var command && parsed.Action == command.Action)
             errors.AddRange(EnvironmentCheck.FindErrors(terminal, startsNode: command.Name == NodeCommand.Name));

@@ -75,7 +75,6 @@ internal sealed class OrderingOptions
         { EvenIfFailed: true } when parent is null => "--even-if-failed needs --after.",
         { EvenIfCancelled: true } when parent is null => "--even-if-cancelled needs --after.",
         { MaxDelayMs: > 0, IfKeyExists: not IfKeyExists.Replace } => "--max-delay needs --if-key-exists replace.",
-        _ when parent is "" => "--after is empty, so nothing was submitted. Give it an ID, or leave it out.",
         _ => null,
     };
 

@@ -33,7 +33,7 @@ public sealed class ChoosingTests(TwoNodes nodes)
     [InlineData("bulk delete --yes --finished-until ", "--finished-until is empty")]
     [InlineData("bulk delete --confirm yes", "not a confirmation code")]
     [InlineData("erase --yes --header customer=", "needs NAME=VALUE")]
-    [InlineData("bulk delete --yes --header ", "needs NAME=VALUE")]
+    [InlineData("bulk delete --yes --header ", "--header is empty")]
     [InlineData("list --state paused", "use --paused")]
     [InlineData("list --label v:1.10", "needs NAME=VALUE")]
     [InlineData("submit FILE --label a=1,b=2", "repeat --label")]
