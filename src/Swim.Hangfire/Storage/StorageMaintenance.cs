@@ -2,7 +2,7 @@ using Hangfire;
 using Hangfire.Server;
 using Microsoft.Extensions.Logging;
 
-#pragma warning disable CS0618 // Storages provide their processes only through the obsolete interface.
+#pragma warning disable CS0618 // Many storages provide their processes only through the obsolete interface.
 
 namespace Swim.Hangfire.Storage;
 
@@ -14,6 +14,7 @@ internal sealed class StorageMaintenance(ILogger log) : IDisposable
 {
     // A storage's other processes act on its queues, which is left to the import.
     private static readonly string[] NameParts = ["Expir", "Counter", "Heartbeat"];
+    private static readonly string[] ProcessMethods = ["GetStorageWideProcesses", "GetServerRequiredProcesses"];
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1), RetryDelay = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
 
@@ -29,7 +30,7 @@ internal sealed class StorageMaintenance(ILogger log) : IDisposable
             if (_threads is not null) return;
             _threads =
             [
-                .. from process in storage.GetComponents()
+                .. from process in ProcessesOf(storage)
                 let name = process.GetType().Name
                 where NameParts.Any(part => name.Contains(part, StringComparison.Ordinal))
                 select new Thread(() => Repeat(process, storage)) { Name = name, IsBackground = true },
@@ -49,8 +50,13 @@ internal sealed class StorageMaintenance(ILogger log) : IDisposable
         }
     }
 
+    // The newer methods are called by reflection, because the lowest supported version of Hangfire doesn't have them.
+    private static IEnumerable<object> ProcessesOf(JobStorage storage) => storage.HasFeature("Storage.ProcessesInsteadOfComponents")
+        ? ProcessMethods.SelectMany(name => typeof(JobStorage).GetMethod(name)?.Invoke(storage, null) as IEnumerable<object> ?? [])
+        : storage.GetComponents();
+
     // Each call does one round, and then waits for the interval in the storage's options.
-    private void Repeat(IServerComponent process, JobStorage storage)
+    private void Repeat(object process, JobStorage storage)
     {
         var stop = _stopping.Token;
         var context = new BackgroundProcessContext("swim", storage, new Dictionary<string, object>(), Guid.NewGuid(), stop, stop, stop);
@@ -59,7 +65,7 @@ internal sealed class StorageMaintenance(ILogger log) : IDisposable
             try
             {
                 if (process is IBackgroundProcess background) background.Execute(context);
-                else process.Execute(stop);
+                else ((IServerComponent)process).Execute(stop);
                 delay = Pause;
             }
             catch (Exception error)

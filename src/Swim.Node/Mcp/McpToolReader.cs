@@ -65,6 +65,12 @@ internal sealed class McpToolReader
     {
         var name = $"{(entry as JsonObject)?["name"]}";
         if (!_server.Allows(name)) return;
+        if (entry is JsonObject fields && $"{(fields["execution"] as JsonObject)?["taskSupport"]}" == "required")
+        {
+            tools.Problems.Add((DocumentPath.Shorten(name), "is left out: it runs only as an MCP task, which Swim doesn't support"));
+            return;
+        }
+
         try
         {
             var tool = entry.Deserialize<Tool>(McpJsonUtilities.DefaultOptions) ?? throw new JsonException("It is null.");

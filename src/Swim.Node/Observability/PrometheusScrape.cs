@@ -4,7 +4,7 @@ using System.Text;
 namespace Swim.Node.Observability;
 
 /// <summary>
-/// Collects the measurements of one meter, and writes them in the Prometheus text format 0.0.4. Create it before the first measurement,
+/// Collects the measurements of some meters, and writes them in the Prometheus text format 0.0.4. Create it before the first measurement,
 /// because earlier ones are missed.
 /// </summary>
 internal sealed class PrometheusScrape : IDisposable
@@ -16,12 +16,12 @@ internal sealed class PrometheusScrape : IDisposable
     private readonly Lock _gate = new();
     private readonly SortedDictionary<string, MetricSeries> _metrics = new(StringComparer.Ordinal);
 
-    public PrometheusScrape(Meter meter)
+    public PrometheusScrape(params Meter[] meters)
     {
         RuntimeMetricsGuard.Install();
         _listener.InstrumentPublished = (instrument, listener) =>
         {
-            if (!ReferenceEquals(instrument.Meter, meter)) return;
+            if (!meters.Contains(instrument.Meter)) return;
             var series = new MetricSeries(instrument);
             lock (_gate) _metrics[instrument.Name] = series;
             listener.EnableMeasurementEvents(instrument, series);

@@ -13,12 +13,14 @@ public sealed class McpAnswerTests
     {
         await using var mock = await StartAsync();
         var badHeader = """{"type":"object","properties":{"a":{"type":"string","x-mcp-header":"a b"}}}""";
-        mock.Tools = $"{Tool("typeless", "{}")},{Tool("t")},{Tool("spaced", badHeader)},null";
+        var onlyAsTask = """{"name":"slow","inputSchema":{"type":"object"},"execution":{"taskSupport":"required"}}""";
+        mock.Tools = $"{Tool("typeless", "{}")},{Tool("t")},{Tool("spaced", badHeader)},{onlyAsTask},null";
         await using var cluster = await mock.ConnectAsync();
 
         Assert.Equal(["t"], (await cluster.Client.WorkersAsync()).Groups.SelectMany(static group => group.Tasks));
         await cluster.UntilLoggedAsync(1312, "'typeless' is left out");
         await cluster.UntilLoggedAsync(1312, "'spaced' is left out");
+        await cluster.UntilLoggedAsync(1312, "'slow' is left out");
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Microsoft.AspNetCore.Http;
 using Swim.Core.Primitives;
 using Swim.Node.Calls;
@@ -15,6 +16,9 @@ namespace Swim.Node.Api.Pages;
 internal sealed class MetricsPage : IDisposable
 {
     private readonly SemaphoreSlim _scrapeLock = new(1);
+
+    // These metrics aren't on the node's meter, because their names would collide with the runtime's own in an application's exporter.
+    private readonly Meter _process = new("SwimMetricsPage");
     private readonly NodeGauges _gauges;
     private readonly PrometheusScrape _scrape;
 
@@ -24,8 +28,8 @@ internal sealed class MetricsPage : IDisposable
     public MetricsPage(NodeMetrics metrics, Func<NodeParts?> parts, int slots)
     {
         _gauges = new NodeGauges(metrics.Meter, parts, slots);
-        ProcessGauges.AddTo(metrics.Meter);
-        _scrape = new PrometheusScrape(metrics.Meter);
+        ProcessGauges.AddTo(_process);
+        _scrape = new PrometheusScrape(metrics.Meter, _process);
         metrics.BeginAtZero();
         metrics.Tasks.AddEmptyHistograms(_scrape);
     }
@@ -60,6 +64,7 @@ internal sealed class MetricsPage : IDisposable
     public void Dispose()
     {
         _scrape.Dispose();
+        _process.Dispose();
         _scrapeLock.Dispose();
     }
 
