@@ -22,6 +22,9 @@ internal sealed class ArgumentSchema(string json, Func<bool> hasTime)
 
     public IEnumerable<SchemaFault> Check(JsonNode? arguments) => Check(new SchemaValue(arguments, []), _root, 0);
 
+    /// <summary>Validates the arguments of an attempt, whose references have been replaced with their values.</summary>
+    public IEnumerable<SchemaFault> CheckResolved(JsonNode? arguments) => Check(new SchemaValue(arguments, [], isResolved: true), _root, 0);
+
     private static bool IsFalse(JsonNode? schema) => schema?.GetValueKind() == JsonValueKind.False;
 
     private static JsonNode? FollowPointerSegment(JsonNode? node, string name) => node is JsonArray items

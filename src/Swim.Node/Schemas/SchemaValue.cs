@@ -11,11 +11,13 @@ namespace Swim.Node.Schemas;
 /// </summary>
 /// <param name="node">The value as it is stored, including its references.</param>
 /// <param name="path">The member names and array indexes that lead to the value.</param>
-internal sealed class SchemaValue(JsonNode? node, ImmutableList<object> path)
+/// <param name="isResolved">True if the references have been replaced, so that text which looks like one is only text.</param>
+internal sealed class SchemaValue(JsonNode? node, ImmutableList<object> path, bool isResolved = false)
 {
-    private readonly ValueTemplate? _template = node?.GetValueKind() == JsonValueKind.String && ValueTemplate.IsIn(node.GetValue<string>())
-        ? ValueTemplate.Parse(node.GetValue<string>(), out _)
-        : null;
+    private readonly ValueTemplate? _template =
+        !isResolved && node?.GetValueKind() == JsonValueKind.String && ValueTemplate.IsIn(node.GetValue<string>())
+            ? ValueTemplate.Parse(node.GetValue<string>(), out _)
+            : null;
 
     public JsonNode? Node => node;
 
@@ -41,9 +43,9 @@ internal sealed class SchemaValue(JsonNode? node, ImmutableList<object> path)
         ? "'arguments'"
         : $"'{string.Concat(path.Select(static segment => segment is string name ? DocumentPath.Member(name) : $"[{segment}]")).TrimStart('.')}'";
 
-    public SchemaValue Member(string name) => new(node![name], path.Add(name));
+    public SchemaValue Member(string name) => new(node![name], path.Add(name), isResolved);
 
-    public SchemaValue Item(int index) => new(node![index], path.Add(index));
+    public SchemaValue Item(int index) => new(node![index], path.Add(index), isResolved);
 
     public SchemaFault CreateError(Wording description) => new(path, $"{Name} {description}") { Suggestion = description.Meant };
 }

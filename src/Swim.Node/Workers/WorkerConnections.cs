@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Swim.Client;
 using Swim.Core.Contract;
 using Swim.Core.Scheduling;
+using Swim.Node.Schemas;
 using Swim.Node.Secrets;
 
 namespace Swim.Node.Workers;
@@ -62,7 +63,15 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
         var connection = _connectionsByNumber[number] = new Connection(capacity);
         var secrets = new WorkerSecrets(Secrets, hello);
         Action<WorkerInput> fail = failure => post(number, failure, static () => { });
-        Task SendAsync(WorkerOutput output) => secrets.Substitute(output, fail) is { } filled ? write(filled) : Task.CompletedTask;
+        var schemas = new AssignmentCheck(hello);
+        Task SendAsync(WorkerOutput output)
+        {
+            if (secrets.Substitute(output, fail) is not { } filled) return Task.CompletedTask;
+            if (schemas.FindFailure(filled) is not { } failure) return write(filled);
+            fail(secrets.Sanitize(failure));
+            return Task.CompletedTask;
+        }
+
         post(number, hello, static () => { });
         Task[] pumps = [ReadAsync(number, inputs, secrets, closing.Token), WriteAsync(connection.Outputs.Reader, SendAsync, closing.Token)];
         var first = await Task.WhenAny([connection.Dismissed.Task, .. pumps]).ConfigureAwait(false);

@@ -55,6 +55,18 @@ public sealed class ArgumentSchemaTests
         Assert.InRange(steps, 1_000, 1_100);
     }
 
+    [Theory]
+    [InlineData("1", null), InlineData("-5", "'x' must be at least 1"), InlineData("$INPUT", "'x' must be a whole number")]
+    public void The_arguments_of_an_attempt_contain_no_references(string value, string? fault)
+    {
+        var schema = new ArgumentSchema(Json("properties: { x: { type: integer, minimum: 1 } }").ToJsonString(), static () => true);
+
+        var found = schema.CheckResolved(Json($"x: {value}")).SingleOrDefault();
+
+        if (fault is null) Assert.Null(found);
+        else Assert.Contains(fault, found?.Message);
+    }
+
     [Fact]
     public void One_version_of_a_tool_that_takes_the_arguments_is_enough()
     {
