@@ -41,11 +41,13 @@ public sealed class HelloTests(SharedSessions shared, ITestOutputHelper output) 
             Rate = task.Limits.Rate,
             RateBy = "tenant",
             FairnessBy = "tenant",
+            ArgumentFormJson = task.Limits.ArgumentFormJson,
             CircuitBreaker = "mail",
             BreakAfter = 7,
             BreakForMs = 60_000,
         };
         Assert.Equal(limits, task.Limits);
+        Assert.Equal("tenant", JsonNode.Parse(task.Limits.ArgumentFormJson)!["members"]![0]!["names"]![0]!.GetValue<string>());
     }
 
     // Enforcing the absence of limits lets a deployment lift the limits that were stored with older jobs.

@@ -109,6 +109,7 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
         Rate = NormalizeRate(task.Rate) ?? "",
         RateBy = rate?.SourceIn(inputs, json) ?? "",
         FairnessBy = fairness?.SourceIn(inputs, json) ?? "",
+        ArgumentFormJson = new ArgumentForm(json).Describe(inputs, [concurrency, rate, fairness]),
         Group = task.LimitGroup ?? "",
         AliasOf = task.LimitGroup is null && task.LimitName != name ? task.LimitName : "",
         CircuitBreaker = task.CircuitBreaker ?? "",

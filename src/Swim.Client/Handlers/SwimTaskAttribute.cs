@@ -82,8 +82,9 @@ public sealed class SwimTaskAttribute(string name) : Attribute
     /// one limit.
     /// </summary>
     /// <remarks>
-    /// If the handler takes a single record, you can name one of its properties. To use a header, write <c>header:tenant</c>. Calls in
-    /// which the value is <see langword="null"/> or missing share one limit.
+    /// If the handler takes a single record, you can name one of its properties. To use a header, write <c>header:tenant</c>. The value
+    /// counts as the handler receives it, so an omitted argument counts as its default. Changes that your own converter or constructor
+    /// makes don't count. Calls in which the value is <see langword="null"/> share one limit.
     /// </remarks>
     public string? ConcurrencyBy { get; set; }
 

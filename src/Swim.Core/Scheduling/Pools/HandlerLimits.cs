@@ -42,11 +42,14 @@ internal sealed record HandlerLimits(string Name)
     /// <summary>The argument or header whose values take turns, or empty for none.</summary>
     public string FairnessBy { get; init; } = "";
 
+    /// <summary>The JSON of the <see cref="ValueForm"/> of the handler's arguments, or empty if the worker declares none.</summary>
+    public string ArgumentForm { get; init; } = "";
+
     public BreakerRule? Breaker { get; init; }
 
     public bool NeedsMajority { get; init; }
 
-    public static WireForm<HandlerLimits> Form { get; } = new(
+    public static WireForm<HandlerLimits> Form { get; } = new WireForm<HandlerLimits>(
         11,
         static (ref to, limits) =>
         {
@@ -73,7 +76,11 @@ internal sealed record HandlerLimits(string Name)
             FairnessBy = from.ReadText(),
             NeedsMajority = from.ReadBoolean(),
             Breaker = BreakerOf(from.ReadText(), from.ReadIndex(), TimeSpan.FromMilliseconds(from.ReadIndex())),
-        }));
+        }))
+        .Then(
+            static limits => limits.ArgumentForm.Length > 0,
+            static (ref to, limits) => to.Write(limits.ArgumentForm),
+            static (ref from, limits) => limits with { ArgumentForm = from.ReadText() });
 
     /// <summary>Returns the circuit breaker with this name, or null if the name is empty. A setting of zero gets its default.</summary>
     public static BreakerRule? BreakerOf(string name, int failures, TimeSpan reset) => name.Length == 0 ? null : new BreakerRule
@@ -89,7 +96,7 @@ internal sealed record HandlerLimits(string Name)
     /// <summary>Returns a short string that is equal only for equal declarations.</summary>
     public string ToKey() => string.Join(
         '\n', Name, IsEnforced, Concurrency, ConcurrencyBy, Rate, RateBy, FairnessBy, NeedsMajority, Breaker?.Category, Breaker?.Failures,
-        Breaker?.Reset.Ticks);
+        Breaker?.Reset.Ticks, ArgumentForm);
 
     /// <summary>Returns an error message in the terms of the worker protocol, or null if the declaration is valid.</summary>
     public string? FindError() => this switch

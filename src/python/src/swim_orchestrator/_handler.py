@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Concatenate, Generic, ParamSpec, Protocol, TypeVar
 
+from ._argument_form import describe_arguments
 from ._context import Context
 from ._durations import Duration, to_milliseconds
 from ._json_writer import write_json
@@ -72,6 +73,7 @@ class Handler(Target[T_co], Generic[P, T_co]):
     def _declare(self) -> Iterator[tuple[str, Message]]:
         """Yields each of the handler's names with its declaration for the node."""
         sources = {setting: self._parameters.limit_source(setting, by) for setting, by in self._by.items()}
+        sources["argument_form_json"] = describe_arguments(self._parameters, sources.values())
         marks = self._sensitive_paths
         if marks and not self._parameters.may_be_in_result(marks):
             marks = [*marks, UNMARKED_RESULT]
@@ -126,7 +128,8 @@ def handler(
         heartbeat_timeout: How long an attempt can run without reporting progress or a checkpoint.
         concurrency: The number of attempts that can run at the same time.
         concurrency_by: What has a separate concurrency limit for each of its values: an argument's name, "header:NAME", or "*" for
-            all arguments together.
+            all arguments together. An argument counts as the function receives it, with its default if it is omitted, but without the
+            changes that a record's own validators make.
         rate: The number of attempts that can start in a period, such as "100/min" or "5/10s".
         rate_by: What has a separate rate limit for each of its values, in the format of concurrency_by.
         fairness_by: What takes turns for slots and limits, in the format of concurrency_by.
@@ -137,7 +140,8 @@ def handler(
         needs_majority: Whether jobs must have majority consistency, so that they can't run on both sides of a network partition.
         sensitive: The parameters and members of the arguments and the result to mask, such as "token" or "cards.number", or "*" for all.
         aliases: Other names to serve, such as the name before a renaming.
-        input_schema: A JSON Schema. Nodes reject a submission whose arguments don't match it.
+        input_schema: A JSON Schema. Nodes reject a submission whose arguments don't match it. If they can't tell yet, for example
+            while no worker is connected, the attempt fails with INVALID_ARGUMENT before the function is called.
     """
     if not isinstance(name, str):
         raise TypeError('A handler needs a name. Write @handler("pool:task").')

@@ -70,6 +70,15 @@ function taskOf(name: string, { options }: Handler, aliasOf: string): WorkerTask
       enforce: true,
       concurrency, concurrencyBy, rate, rateBy, fairnessBy, group, aliasOf, circuitBreaker, breakAfter, needsMajority,
       breakForMs: toInt64(options.breakFor),
+      argumentFormJson: argumentFormOf([concurrencyBy, rateBy, fairnessBy]),
     },
   });
+}
+
+// A handler gets its arguments as they were sent, so a name in another letter case is another argument.
+function argumentFormOf(sources: readonly (string | undefined)[]): string {
+  const members = [...new Set(sources)]
+    .filter((by): by is string => by !== undefined && !/^(\*?$|header:)/i.test(by))
+    .map((by) => ({ names: by.split('|'), case_sensitive: true }));
+  return members.length === 0 ? '' : JSON.stringify({ wrappers: ['swim-value'], members, others: {} });
 }

@@ -58,6 +58,8 @@ internal static class HelloRules
             yield return $"The pool '{name}' names a task twice.";
         if (pool.Handlers.Sum(static handler => handler.Schema.Length) > SchemasLengthMax)
             yield return $"The schemas of the pool '{name}' can have {SchemasLengthMax} characters together.";
+        if (pool.Handlers.Sum(static handler => handler.Limits?.ArgumentForm.Length ?? 0) > SchemasLengthMax)
+            yield return $"The limits of the pool '{name}' depend on arguments with too many members. Base them on simpler arguments.";
         foreach (var error in pool.Handlers.SelectMany(FaultsIn)) yield return error;
     }
 
@@ -69,6 +71,8 @@ internal static class HelloRules
             yield return $"{name} can have {WorkflowLimits.AttemptsMax} attempts.";
         if (handler.Version < 0) yield return $"The version of {name} must not be negative.";
         if (handler.Limits?.FindError() is { } invalid) yield return $"The limits of {name} are not valid: {invalid}";
+        if (handler.Limits?.ArgumentForm is [_, ..] form && ValueForm.Parse(form) is null)
+            yield return $"The limits of {name} are not valid: argument_form_json must be a JSON object.";
         if (handler.Sensitive.Sum(static entry => Encoding.UTF8.GetByteCount(entry) + 1L) - 1 > SensitivePaths.BytesMax)
             yield return $"The sensitive entries of {name} can have {SensitivePaths.BytesMax} bytes together. Use * to mark everything.";
         else if (!handler.Sensitive.All(SensitivePaths.IsValidEntry))

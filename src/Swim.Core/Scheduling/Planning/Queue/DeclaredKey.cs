@@ -5,20 +5,25 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Scheduling;
 
 /// <summary>
-/// Completes the key of a declared limit with the value of a task's argument or header. The result equals the key that the .NET client
-/// stores with a job, so tasks with and without a stored limit share one count.
+/// Completes the key of a declared limit with the value of a task's argument or header. An argument counts as the handler reads it, if
+/// its worker has declared a <see cref="ValueForm"/>, and otherwise as it was sent.
 /// </summary>
 internal static class DeclaredKey
 {
     private const string Missing = "null";
 
     /// <summary>Returns the key. <paramref name="values"/> gets the failure if an argument can't be resolved.</summary>
-    public static string Of(string name, string by, WorkflowCells cells, TaskDefinition task, FlowValueResolver values)
+    public static string Of(string name, KeySource source, WorkflowCells cells, TaskDefinition task, FlowValueResolver values)
     {
+        var (by, form) = source;
         if (by.Length == 0) return name;
-        return by.StartsWith(HandlerLimits.HeaderPrefix, StringComparison.OrdinalIgnoreCase)
-            ? $"{name}/{HeaderOf(cells, by[HandlerLimits.HeaderPrefix.Length..].Trim())}"
-            : $"{name}/{TextOf(ArgumentOf(by, new ValueScope(cells, task.Index), task.Arguments, values))}";
+        if (by.StartsWith(HandlerLimits.HeaderPrefix, StringComparison.OrdinalIgnoreCase))
+            return $"{name}/{HeaderOf(cells, by[HandlerLimits.HeaderPrefix.Length..].Trim())}";
+        var scope = new ValueScope(cells, task.Index);
+        var value = form is null
+            ? ArgumentOf(by, scope, task.Arguments, values)
+            : form.Select(by, task.Arguments, argument => argument is null ? null : values.Resolve(argument, scope));
+        return $"{name}/{TextOf(value)}";
     }
 
     // Languages differ in the letter case of a GUID, and a handler reads both as the same value.

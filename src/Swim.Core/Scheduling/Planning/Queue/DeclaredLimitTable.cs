@@ -1,4 +1,5 @@
 using Swim.Core.Placement;
+using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;
 
@@ -50,7 +51,7 @@ internal sealed class DeclaredLimitTable(TurnContext turn)
             from catalog in directory.Catalogs
             from workers in catalog.Value.Groups
             from tool in workers.Tools
-            group (IsConnected: workers.Workers > 0 && !turn.Placement.IsDown(catalog.Key), Limits: workers.LimitsOf(tool)) by tool;
+            group (IsConnected: workers.Workers > 0 && !turn.Placement.IsDown(catalog.Key), Limits: LimitsOf(workers, tool)) by tool;
         var byTool = new Dictionary<string, Entry>();
         foreach (var offer in offers)
         {
@@ -65,6 +66,13 @@ internal sealed class DeclaredLimitTable(TurnContext turn)
 
         return byTool;
     }
+
+    // Planners below level 7 know no forms, and all planners must give a call the same key.
+    private HandlerLimits? LimitsOf(WorkerGroup workers, string tool) =>
+        workers.LimitsOf(tool) is var limits && limits is { ArgumentForm.Length: > 0 }
+        && turn.Placement.Lowest?.Meta.Level < ClusterVersion.V7
+            ? limits with { ArgumentForm = "" }
+            : limits;
 
     // A task with `use_handler_settings` has no copies, so all of its stored limits are its own.
     private sealed record Entry(DeclaredLimits Limits, DeclaredLimits BesideOwn)

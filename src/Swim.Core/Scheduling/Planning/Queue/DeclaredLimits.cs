@@ -20,20 +20,23 @@ internal sealed class DeclaredLimits(IReadOnlyList<HandlerLimits> all, bool repl
     public bool ReplacesCopies => replacesCopies;
 
     /// <summary>The concurrency and rate limits, each with the argument or header that completes its key.</summary>
-    public IReadOnlyList<(Limit Limit, string By)> Limits { get; } = [.. all.SelectMany(LimitsOf)];
+    public IReadOnlyList<(Limit Limit, KeySource Source)> Limits { get; } = [.. all.SelectMany(LimitsOf)];
 
-    /// <summary>The keys of the concurrency limits, each with the argument or header that completes it.</summary>
-    public IEnumerable<(string Key, string By)> ConcurrencyKeys =>
-        Limits.Where(static one => !one.Limit.IsRate).Select(static one => (one.Limit.Key, one.By));
+    /// <summary>The keys of the concurrency limits, each with the declarations that complete it.</summary>
+    public IEnumerable<(string Key, string By, string Form)> ConcurrencyKeys => all.Where(static limits => limits.Concurrency > 0)
+        .Select(static limits => (limits.Name, limits.ConcurrencyBy, limits.ConcurrencyBy.Length > 0 ? limits.ArgumentForm : ""));
 
-    public string FairnessBy { get; } = all.Select(static limits => limits.FairnessBy).FirstOrDefault(static by => by.Length > 0) ?? "";
+    /// <summary>What takes turns, or null if nothing does.</summary>
+    public KeySource? Fairness { get; } = all.FirstOrDefault(static limits => limits.FairnessBy.Length > 0) is { } fair
+        ? new KeySource(fair.FairnessBy, ValueForm.Parse(fair.ArgumentForm))
+        : null;
 
     public BreakerRule? Breaker { get; } = all.Select(static limits => limits.Breaker).OfType<BreakerRule>().FirstOrDefault();
 
     public bool NeedsMajority { get; } = all.Any(static limits => limits.NeedsMajority);
 
     /// <summary>True if the workers declare that the handler has no limits or other rules.</summary>
-    public bool IsEmpty => Limits.Count == 0 && FairnessBy.Length == 0 && Breaker is null && !NeedsMajority;
+    public bool IsEmpty => Limits.Count == 0 && Fairness is null && Breaker is null && !NeedsMajority;
 
     public static bool AreEqual(DeclaredLimits? left, DeclaredLimits? right) =>
         left?.ReplacesCopies == right?.ReplacesCopies && (left?.All ?? []).SequenceEqual(right?.All ?? []);
@@ -65,7 +68,7 @@ internal sealed class DeclaredLimits(IReadOnlyList<HandlerLimits> all, bool repl
         // Dropping a `ConcurrencyKey` would let jobs overlap, whereas keeping an outdated copy only slows them down. So a limit that could
         // be either is replaced only by a declared limit with the same key.
         return job.Scheduling.Limits is [_, { IsRate: false }, ..] || !MayBeConcurrencyKey(stored)
-            || ConcurrencyKeys.Contains((stored.Key, ""));
+            || ConcurrencyKeys.Contains((stored.Key, "", ""));
     }
 
     private bool HasKeyOfCopy(Limit stored, TaskDefinition job) => stored.Key.Split('/', 2) is var parts
@@ -77,9 +80,11 @@ internal sealed class DeclaredLimits(IReadOnlyList<HandlerLimits> all, bool repl
     private static bool MayBeConcurrencyKey(Limit stored) =>
         stored.Max == 1 && !ValueReferences.Any(reference => stored.Key.Contains(reference, StringComparison.Ordinal));
 
-    private static IEnumerable<(Limit, string)> LimitsOf(HandlerLimits limits)
+    private static IEnumerable<(Limit, KeySource)> LimitsOf(HandlerLimits limits)
     {
-        if (limits.Concurrency > 0) yield return (new(limits.Name, limits.Concurrency, TimeSpan.Zero, OnLimit.Queue), limits.ConcurrencyBy);
-        if (limits.ParseRate() is { } rate) yield return (rate, limits.RateBy);
+        var form = ValueForm.Parse(limits.ArgumentForm);
+        if (limits.Concurrency > 0)
+            yield return (new(limits.Name, limits.Concurrency, TimeSpan.Zero, OnLimit.Queue), new(limits.ConcurrencyBy, form));
+        if (limits.ParseRate() is { } rate) yield return (rate, new(limits.RateBy, form));
     }
 }

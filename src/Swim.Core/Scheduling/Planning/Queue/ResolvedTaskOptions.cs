@@ -85,6 +85,7 @@ internal sealed class ResolvedTaskOptions
     // remains visible.
     private static Limit Hide(Limit limit, SensitiveMask mask)
     {
+        if (limit.MaskedKey.Length > 0) return limit;
         var parts = limit.Key.Split('/', 2);
         var hasName = parts.Length == 2 && WorkerTool.Is(parts[0])
             && mask.HideCopies(limit.Key).StartsWith(parts[0], StringComparison.Ordinal);
@@ -113,7 +114,7 @@ internal sealed class ResolvedTaskOptions
     private Limit[] WithDeclared(DeclaredLimits declared)
     {
         var own = Sort(declared.OwnLimitsOf(_cells, Task).Select(Resolve));
-        var added = declared.Limits.Select(one => one.Limit with { Key = ResolveDeclared(one.Limit.Key, one.By) });
+        var added = declared.Limits.Select(one => Resolve(one.Limit, one.Source));
         return [.. Sort(own.Concat(added).GroupBy(static limit => (limit.Key, limit.Period))
             .Select(static same => same.First() with { Max = same.Min(static limit => limit.Max) }))];
     }
@@ -122,7 +123,7 @@ internal sealed class ResolvedTaskOptions
     {
         var stored = Task.Scheduling.Fairness.Key;
         if (declared is null || (stored.Length > 0 && !declared.ReplacesRulesOf(Task))) return HashOf(stored);
-        return declared.FairnessBy.Length == 0 ? null : HashInNamespace(ResolveDeclared(FairnessName, declared.FairnessBy));
+        return declared.Fairness is { } source ? HashInNamespace(ResolveDeclared(FairnessName, source)) : null;
     }
 
     // A job's consistency can't be raised later, and without it the job could run on both sides of a partition.
@@ -140,11 +141,20 @@ internal sealed class ResolvedTaskOptions
 
     private Limit Resolve(Limit limit) => limit with { Key = Resolve(limit.Key) };
 
+    // A mask recognizes a sensitive value only as it was sent, so a key with another spelling is hidden entirely.
+    private Limit Resolve(Limit limit, KeySource source)
+    {
+        var key = ResolveDeclared(limit.Key, source);
+        var mayEscapeMask = source.Form is not null && RunMasks.PathsOf(_cells) is { Length: > 0 }
+            && key != Shorten(DeclaredKey.Of(limit.Key, source with { Form = null }, _cells, Task, new FlowValueResolver()));
+        return limit with { Key = key, MaskedKey = mayEscapeMask ? $"{limit.Key}/{SensitiveCopies.Placeholder}" : "" };
+    }
+
     // An argument that can never be resolved fails the task when it is claimed, like any other argument.
-    private string ResolveDeclared(string name, string by)
+    private string ResolveDeclared(string name, KeySource source)
     {
         var values = new FlowValueResolver();
-        var key = DeclaredKey.Of(name, by, _cells, Task, values);
+        var key = DeclaredKey.Of(name, source, _cells, Task, values);
         if (values.Failure == FlowCodes.NotHereYet) Failure ??= values.Failure;
         return Shorten(key);
     }

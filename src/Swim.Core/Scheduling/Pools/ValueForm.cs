@@ -1,0 +1,121 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Scheduling;
+
+/// <summary>
+/// A worker's description of how a handler reads a JSON value. It maps the values that the handler can't tell apart to one of them, which
+/// then completes a limit's key. Whatever it doesn't describe stays as it is. The format is in docs/reference/worker-protocol.md.
+/// </summary>
+internal sealed class ValueForm
+{
+    private const string NullMarker = "swim-null";
+
+    private readonly string _type;
+    private readonly string[] _names;
+    private readonly string[] _wrappers;
+    private readonly bool _isCaseSensitive;
+    private readonly JsonNode? _default;
+    private readonly ValueForm[]? _members;
+    private readonly ValueForm? _others;
+    private readonly ValueForm? _items;
+    private readonly EnumSpellings? _spellings;
+
+    private ValueForm(JsonObject form)
+    {
+        _type = TextOf(form["type"]) ?? "";
+        _names = TextsOf(form["names"]);
+        _wrappers = TextsOf(form["wrappers"]);
+        _isCaseSensitive = form["case_sensitive"]?.GetValueKind() == JsonValueKind.True;
+        _default = form["default"];
+        _members = (form["members"] as JsonArray)?.Select(Of).OfType<ValueForm>().Where(static one => one._names.Length > 0).ToArray();
+        _others = Of(form["others"]);
+        _items = Of(form["items"]);
+        _spellings = form["spellings"] is JsonObject spellings ? new(spellings) : null;
+    }
+
+    /// <summary>Returns null if the text isn't a JSON object. Unknown fields are ignored, because a newer worker may send them.</summary>
+    public static ValueForm? Parse(string json) =>
+        json.Length > 0 && CanonicalJson.TryRead(Encoding.UTF8.GetBytes(json), out var form) ? Of(form) : null;
+
+    /// <summary>Returns the argument that has one of the names, or all arguments together, as the handler reads them.</summary>
+    /// <param name="by">A setting such as <see cref="HandlerLimits.RateBy"/>.</param>
+    /// <param name="arguments">The task's arguments, which may contain references.</param>
+    /// <param name="resolve">Replaces the references in one argument. It is called only for those that the result depends on.</param>
+    public JsonNode? Select(string by, JsonObject arguments, Func<JsonNode?, JsonNode?> resolve)
+    {
+        JsonNode? value = arguments;
+        if (arguments.Count == 1 && Find(arguments, _wrappers) is { } wrapper)
+            (value, resolve) = (resolve(arguments[wrapper]), static resolved => resolved);
+        else if (arguments.Count == 0 && _default is not null)
+            (value, resolve) = (_default, static resolved => resolved);
+        else if (resolve(arguments[NullMarker])?.GetValueKind() == JsonValueKind.True)
+            return null;
+
+        if (by == HandlerLimits.AllArguments) return value is JsonObject all ? NormalizeMembers(all, resolve) : Normalize(value);
+        var name = by.Split(HandlerLimits.NameSeparator)[0];
+        if (value is not JsonObject members) return null;
+        return _members?.FirstOrDefault(member => member._names[0] == name) is { } form
+            ? form.NormalizeIn(members, resolve)
+            : NormalizeOther(resolve(members[name]));
+    }
+
+    private static ValueForm? Of(JsonNode? form) => form is JsonObject fields ? new(fields) : null;
+
+    private static string? TextOf(JsonNode? value) => value?.GetValueKind() == JsonValueKind.String ? value.GetValue<string>() : null;
+
+    private static string[] TextsOf(JsonNode? list) => [.. (list as JsonArray ?? []).Select(TextOf).OfType<string>()];
+
+    // The result never has a parent, so that it can become part of another value.
+    private JsonNode? Normalize(JsonNode? value) => value switch
+    {
+        null => null,
+        JsonObject members => NormalizeMembers(members, static resolved => resolved),
+        JsonArray items => NormalizeItems(items),
+        _ => (_spellings is null ? ScalarSpellings.Normalize(_type, value) : _spellings.Normalize(value)) ?? value.DeepClone(),
+    };
+
+    private JsonNode? NormalizeOther(JsonNode? value) => _others is null ? value?.DeepClone() : _others.Normalize(value);
+
+    private JsonArray NormalizeItems(JsonArray items)
+    {
+        var normalized = items.Select(item => _items is null ? item?.DeepClone() : _items.Normalize(item));
+        if (_type == "set") normalized = normalized.DistinctBy(CanonicalJson.ToText).OrderBy(CanonicalJson.ToText, StringComparer.Ordinal);
+        return [.. normalized];
+    }
+
+    private JsonObject NormalizeMembers(JsonObject members, Func<JsonNode?, JsonNode?> resolve)
+    {
+        var normalized = new JsonObject();
+        foreach (var member in _members ?? []) normalized[member._names[0]] = member.NormalizeIn(members, resolve);
+        if (_members is not null && _others is null) return normalized;
+        var matched = (_members ?? []).Select(member => member.Find(members, member._names)).ToHashSet();
+        foreach (var (name, value) in members)
+        {
+            if (name != NullMarker && !matched.Contains(name)) normalized.TryAdd(name, NormalizeOther(resolve(value)));
+        }
+
+        return normalized;
+    }
+
+    private JsonNode? NormalizeIn(JsonObject members, Func<JsonNode?, JsonNode?> resolve) =>
+        Normalize(Find(members, _names) is { } name ? resolve(members[name]) : _default);
+
+    // Workers search in the same order.
+    private string? Find(JsonObject members, string[] names)
+    {
+        foreach (var name in names)
+        {
+            if (members.ContainsKey(name)) return name;
+            if (_isCaseSensitive) continue;
+            foreach (var (other, _) in members)
+            {
+                if (other.Equals(name, StringComparison.OrdinalIgnoreCase)) return other;
+            }
+        }
+
+        return null;
+    }
+}
