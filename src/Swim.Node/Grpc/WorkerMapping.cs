@@ -134,6 +134,7 @@ internal static class WorkerMapping
             Rate = limits.Rate,
             RateBy = limits.RateBy,
             FairnessBy = limits.FairnessBy,
+            ArgumentForm = limits.ArgumentFormJson,
             Breaker = HandlerLimits.BreakerOf(limits.CircuitBreaker, limits.BreakAfter, ToDuration(limits.BreakForMs)),
             NeedsMajority = limits.NeedsMajority,
         };
