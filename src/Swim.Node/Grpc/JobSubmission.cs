@@ -28,12 +28,18 @@ internal sealed partial class JobSubmission(WorkflowsService service, WorkflowCo
         {
             return await FindHolderAsync(job, keyTaken).ConfigureAwait(false);
         }
-        catch (RpcException rejection) when (ApiErrors.ErrorOf(rejection) is { } error && DocumentPosition().IsMatch(error.Message))
+        catch (RpcException rejection) when (WithoutPositions(rejection) is { } reworded)
         {
-            // The caller has never seen the document, so a position in it would only confuse.
-            error.Message = DocumentPosition().Replace(error.Message, "");
-            throw ApiErrors.Of(rejection.StatusCode, error);
+            throw reworded;
         }
+    }
+
+    /// <summary>Removes the positions in a job's document, which the caller has never seen. Returns null if the error has none.</summary>
+    public static RpcException? WithoutPositions(RpcException rejection)
+    {
+        if (ApiErrors.ErrorOf(rejection) is not { } error || !DocumentPosition().IsMatch(error.Message)) return null;
+        error.Message = DocumentPosition().Replace(error.Message, "");
+        return ApiErrors.Of(rejection.StatusCode, error);
     }
 
     private async Task<SubmitWorkflowResponse> FindHolderAsync(Submission job, Error keyTaken)

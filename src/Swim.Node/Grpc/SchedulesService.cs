@@ -32,7 +32,7 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         var stored = ScheduleMapping.IsAmbiguous(request.Cron) ? await FindCronAsync(command, context).ConfigureAwait(false) : null;
         var timing = ScheduleMapping.TimingOf(request, node.Options.Forgetting.Grace, NowMs, stored);
         command = command with { Options = JobMapping.OptionsOf(request.Headers, request.FailureHandler, ApiCall.Of(context)) };
-        var (document, definition, input) = await _compiler.CompileAsync(SubmissionOf(request), context).ConfigureAwait(false);
+        var (document, definition, input) = await CompileAsync(request, context).ConfigureAwait(false);
         var parsed = document.Definition;
         if (definition.Length + input.Length > ScheduleCommand.DocumentBytesMax)
             throw ApiErrors.Invalid(
@@ -134,13 +134,26 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         return await SendAndConvertAsync(get with { Action = ScheduleAction.Backfill, Range = range }, context).ConfigureAwait(false);
     }
 
-    private static SubmitWorkflowRequest SubmissionOf(CreateScheduleRequest request)
+    private async Task<CompiledWorkflow> CompileAsync(CreateScheduleRequest request, ServerCallContext context)
     {
         var submission = new SubmitWorkflowRequest { Document = request.Document, Format = request.Format, InputJson = request.InputJson };
+        if (request.Job is { } job)
+        {
+            using (await _compiler.ReserveIfLargeAsync([job.ArgumentsJson], context.CancellationToken).ConfigureAwait(false))
+                submission = ScheduledJob.Read(request, NowMs);
+        }
+
         submission.Documents.Add(request.Documents);
         submission.Labels.Add(request.Labels);
         submission.Labels["schedule"] = request.Name;
-        return submission;
+        try
+        {
+            return await _compiler.CompileAsync(submission, context).ConfigureAwait(false);
+        }
+        catch (RpcException rejection) when (request.Job is not null && JobSubmission.WithoutPositions(rejection) is { } reworded)
+        {
+            throw reworded;
+        }
     }
 
     private static ScheduleCommand CommandOf(string @namespace, string name, ScheduleAction action, ServerCallContext context)

@@ -27,6 +27,15 @@ internal static class JobBody
         Read(job, fields);
     }
 
+    /// <summary>Reads the job of a schedule.</summary>
+    public static EnqueueJobRequest ReadScheduled(DocumentNode job)
+    {
+        EntryLimits.CheckJsonFields(LimitedFieldsOf(job));
+        var request = new EnqueueJobRequest();
+        Read(job, new RequestFields(request));
+        return request;
+    }
+
     /// <summary>Reads a batch. Every job gets <paramref name="namespaceName"/>, unless that is null.</summary>
     public static async Task ReadBatchAsync(HttpRequest request, EnqueueJobsRequest batch, string? namespaceName)
     {

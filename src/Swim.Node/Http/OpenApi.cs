@@ -17,7 +17,7 @@ internal sealed class OpenApi
     // The API already has a message named Problem.
     private const string ProblemName = "HttpProblem";
     private const string TokenDescription = "A token of 'swim token user'. A node with --tls on needs it. Send it only by https.";
-    private static readonly string[] BodyFields = ["document", "format"];
+    private static readonly string[] BodyFields = ["document", "format", RequestBody.JobField];
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
     private readonly OpenApiSchemas _schemas = new();
 
@@ -128,8 +128,8 @@ internal sealed class OpenApi
         {
             ["type"] = "object",
             ["description"] =
-                "A workflow, as docs/reference/documents.md describes it. An object with the member document is read as a request instead.",
-            ["not"] = new JsonObject { ["required"] = new JsonArray("document") },
+                "A workflow, as docs/reference/documents.md describes it. An object with document or job is read as a request instead.",
+            ["not"] = new JsonObject { ["anyOf"] = DocumentOrJob() },
         });
         var content = new JsonObject();
         foreach (var (mediaType, format) in RequestBody.MediaTypes)
@@ -137,7 +137,7 @@ internal sealed class OpenApi
             content[mediaType] = new JsonObject
             {
                 ["schema"] = format == "json"
-                    ? new JsonObject { ["oneOf"] = new JsonArray(document.DeepClone(), _schemas.Request(request, "document")) }
+                    ? new JsonObject { ["oneOf"] = new JsonArray(document.DeepClone(), RequestOf(request)) }
                     : new JsonObject { ["type"] = "string", ["description"] = "A workflow document in YAML." },
             };
         }
@@ -149,6 +149,16 @@ internal sealed class OpenApi
             ["content"] = content,
         };
     }
+
+    private JsonObject RequestOf(MessageDescriptor request)
+    {
+        if (request.FindFieldByName(RequestBody.JobField) is not { } job) return _schemas.Request(request, "document");
+        _schemas.Request(job.MessageType, job.MessageType.FindFieldByNumber(1).Name);
+        return new JsonObject { ["allOf"] = new JsonArray(_schemas.Request(request)), ["oneOf"] = DocumentOrJob() };
+    }
+
+    private static JsonArray DocumentOrJob() => new(
+        new JsonObject { ["required"] = new JsonArray("document") }, new JsonObject { ["required"] = new JsonArray(RequestBody.JobField) });
 
     private JsonObject ResponsesOf(HttpRoute route)
     {

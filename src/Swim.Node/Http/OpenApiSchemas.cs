@@ -43,7 +43,7 @@ internal sealed class OpenApiSchemas
     /// Describes a message as a client sends it. Every field except <paramref name="required"/> is optional, and unknown fields aren't
     /// allowed.
     /// </summary>
-    public JsonObject Request(MessageDescriptor message, string required)
+    public JsonObject Request(MessageDescriptor message, string? required = null)
     {
         var schema = WithDescription(new JsonObject { ["type"] = "object" }, message);
         schema["properties"] = PropertiesOf(message);
@@ -53,7 +53,7 @@ internal sealed class OpenApiSchemas
                 new JsonObject { ["type"] = "object", ["description"] = $"The handler's arguments, instead of {JobBody.ArgumentsField}." };
         }
 
-        schema["required"] = new JsonArray(required);
+        if (required is not null) schema["required"] = new JsonArray(required);
         schema["additionalProperties"] = false;
         return Add(message.Name, schema);
     }

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -13,12 +12,15 @@ namespace Swim.Node.Http;
 
 /// <summary>
 /// Reads the bodies of HTTP API requests. A body that carries a workflow is either the document itself, in YAML or JSON, or a JSON request
-/// message, which is recognized by its <c>document</c> property.
+/// message, which is recognized by its <c>document</c> property. A schedule can have a <c>job</c> property instead.
 /// </summary>
 internal static class RequestBody
 {
     /// <summary>The maximum size of a body, which is the same as for a gRPC message.</summary>
     public const int BytesMax = 40 << 20;
+
+    /// <summary>The field of a schedule that replaces its document.</summary>
+    public const string JobField = "job";
 
     private const int EmptyBytesMax = 1 << 10;
     private const string DocumentField = "document";
@@ -33,11 +35,7 @@ internal static class RequestBody
     {
         var format = FormatOf(request);
         var text = await ReadTextAsync(request).ConfigureAwait(false);
-        if (format == "json" && TryParseRequestMessage(text) is { } message)
-        {
-            foreach (var (name, value) in message) fields.Set(name, value);
-            return;
-        }
+        if (format == "json" && TryReadRequestMessage(text, fields)) return;
 
         fields.Set(DocumentField, text);
         // The query may name a version of the body's format, such as yaml4.
@@ -141,17 +139,29 @@ internal static class RequestBody
             ?? throw ApiErrors.Invalid($"The body {problem}.");
     }
 
-    // Returns null unless the body is a request message. Malformed JSON is left to the document parser, which reports the error's position.
-    private static JsonObject? TryParseRequestMessage(string text)
+    // Returns false unless the body is a request message. Malformed JSON is left to the document parser, which reports its position.
+    private static bool TryReadRequestMessage(string text, RequestFields fields)
     {
         var utf8 = Encoding.UTF8.GetBytes(text);
         if (utf8.Length > DocumentLimits.JsonBytesMax && IsRequestMessage(utf8))
             throw TooLarge($"The request has {utf8.Length} bytes, with its document and input; as JSON it can have "
                 + $"{DocumentLimits.JsonBytesMax}. Pass large data by reference.");
-        if (!JsonDocumentReader.Read(utf8).TryGet(out var root, out _)) return null;
-        if (!root.Members.Any(static member => member.Name == DocumentField)) return null;
-        EntryLimits.CheckJsonFields(root.Members);
-        return root.ToJsonObject();
+        if (!JsonDocumentReader.Read(utf8).TryGet(out var root, out _)) return false;
+        var members = root.Members.ToList();
+        if (fields.Message is V1.CreateScheduleRequest schedule
+            && members.FindIndex(static member => member is { Name: JobField, Value.Kind: not DocumentKind.Null }) is >= 0 and var index)
+        {
+            schedule.Job = JobBody.ReadScheduled(members[index].Value);
+            members.RemoveAt(index);
+        }
+        else if (!members.Exists(static member => member.Name == DocumentField))
+        {
+            return false;
+        }
+
+        EntryLimits.CheckJsonFields(members);
+        foreach (var member in members) fields.Set(member.Name, member.Value.ToJsonNode());
+        return true;
     }
 
     // Looks for a top-level `document` property without building a tree, because the body is too large to parse.

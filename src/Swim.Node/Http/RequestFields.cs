@@ -18,6 +18,9 @@ internal sealed class RequestFields(IMessage message)
     private static readonly JsonParser Parser = new(JsonParser.Settings.Default);
     private readonly Dictionary<string, JsonNode?> _valuesByField = new(StringComparer.Ordinal);
 
+    /// <summary>The message that is being filled.</summary>
+    public IMessage Message => message;
+
     /// <summary>Returns true if the field already has a value.</summary>
     public bool Has(string name) => _valuesByField.ContainsKey(name);
 

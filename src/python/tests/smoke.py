@@ -87,6 +87,13 @@ def describe(job: Context, order_id: int, text: str) -> list[object]:
     return [order_id, text, job.headers.get("tenant"), job.is_last_attempt]
 
 
+@handler("smoke:persist")
+def persist(job: Context) -> int:
+    if not job.is_last_attempt:
+        raise RuntimeError("Not yet.")
+    return job.attempt
+
+
 def code_of(call: Callable[[], object]) -> str:
     try:
         call()
@@ -131,6 +138,11 @@ def manage_schedules(swim: Swim) -> None:
     schedules.resume(RUN)
     assert [each.paused for each in schedules.list(RUN)] == [False]
 
+    for target in (persist, "smoke:persist"):
+        schedules.set(RUN, "@never", target, backoff="1ms", max_backoff="1ms")
+        assert schedules.trigger(RUN).result() == 8
+    assert code_of(lambda: schedules.set(RUN, "@never", "other:task")) == "PERMISSION_DENIED"
+
     document = {"tasks": [{"id": "a", "tool": "smoke:fragile", "arguments": {"order": "$INPUT"}}], "output": "$OUTPUT[a]"}
     schedules.set_workflow(RUN, "@never", document, 3)
     assert schedules.trigger(RUN).result() == 3
@@ -148,7 +160,7 @@ assert package.parent.name == "site-packages" and (package / "py.typed").exists(
 assert importlib.metadata.version("swim-orchestrator") == swim_orchestrator.__version__ == os.environ["EXPECTED_VERSION"]
 
 with Swim() as client:
-    with client.worker([charge, describe, fragile]):
+    with client.worker([charge, describe, fragile, persist]):
         use_blocking_calls(client)
         manage_jobs(client)
         manage_schedules(client)

@@ -29,8 +29,12 @@ const fragile = handler('test:fragile', () => {
   return 'repaired';
 });
 const describe = handler('test:describe', (args, job) => ({ args, tenant: job.headers.tenant ?? null, isLast: job.isLastAttempt }));
+const fail = (_, job) => {
+  throw new Error(job.isLastAttempt ? 'The last.' : 'Not the last.');
+};
+const [doomed, brief] = [handler('test:doomed', fail), handler('test:brief', { attempts: 2 }, fail)];
 
-const worker = await swim.worker([echo, decline, spin, fragile, describe]).start();
+const worker = await swim.worker([echo, decline, spin, fragile, describe, doomed, brief]).start();
 after(() => worker.stop());
 
 function runProgram(code) {
@@ -130,6 +134,15 @@ test('a schedule runs a job with its arguments, headers and settings', async () 
   assert.deepEqual((await schedules.list()).map(({ name }) => name), ['report', 'yearly']);
   assert.deepEqual([await schedules.delete('report'), await schedules.delete('report')], [true, false]);
   assert.equal(await schedules.get('report'), null);
+});
+
+test("a recurring job has its handler's attempts, or else 8", async () => {
+  for (const [target, attempts] of [[doomed, 8], [doomed.name, 8], [brief.name, 2]]) {
+    await swim.schedules.set('failing', '@never', target, {}, { backoff: '1ms', maxBackoff: '1ms' });
+    const run = await swim.schedules.trigger('failing');
+    await assert.rejects(run.result(), { message: new RegExp(`in attempt ${attempts} .*The last`) });
+  }
+  await swim.schedules.delete('failing');
 });
 
 test('a handler that blocks the event loop sees its cancellation', async () => {

@@ -96,6 +96,7 @@ internal static class PeerSamples
             dispatch,
             dispatch with { ForWorker = new WorkerTerms(7, "", "default", "", default) },
             dispatch with { ForWorker = new WorkerTerms(7, "", "default", "", default) { HasJobDefaults = true } },
+            dispatch with { ForWorker = new WorkerTerms(7, "", "default", "", default) { HasJobDefaults = true, IsRecurringJob = true } },
             new ForwardAnswer(1, new Submitted(Workflow, AckLevel.Local, false) { IsKeyUnconfirmed = true }),
             new ForwardAnswer(1, new Refused(RefusalReason.AlreadyExists, "KEY_TAKEN", "") { Holder = Workflow, IsKeyUnconfirmed = true }),
         ];

@@ -133,7 +133,8 @@ internal sealed class TaskOutcomeWriter(TurnContext turn, CellStore store, RunWr
 
     private static TimeSpan? RetryDelayOf(WorkflowCells cells, TaskDefinition task, AttemptEnded report, int failures)
     {
-        var allowed = WorkerTerms.AttemptsOf(task.Retry.MaxAttempts, report.HandlerAttempts, task.Scheduling.UsesHandlerSettings);
+        var allowed = WorkerTerms.AttemptsOf(
+            task.Retry.MaxAttempts, report.HandlerAttempts, task.Scheduling.UsesHandlerSettings, WorkerTerms.IsRecurring(cells, task));
         if (!report.Outcome.Failure.Retryable || failures >= allowed || cells.Run!.MustStop(task)) return null;
         if (task.Retry.IsFinal(report.Outcome.Failure.Code)) return null;
 

@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.State;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Scheduling;
@@ -26,13 +27,25 @@ internal sealed record WorkerTerms(long Group, string Capabilities, string Names
     /// <summary>True if a job's defaults apply to the attempts and the timeout that neither the task nor the handler sets.</summary>
     internal bool HasJobDefaults { get; init; }
 
+    /// <summary>True if the task has a job's defaults, and a schedule has started its run.</summary>
+    internal bool IsRecurringJob { get; init; }
+
+    /// <summary>Returns the value of <see cref="IsRecurringJob"/> for a task.</summary>
+    internal static bool IsRecurring(WorkflowCells cells, TaskDefinition task) =>
+        task.Scheduling.UsesHandlerSettings && Timetables.IsRunKey(cells.Submission!.Key);
+
     /// <summary>Returns a task's retry limit. A limit of 0 means that it isn't set.</summary>
-    internal static int AttemptsOf(int taskAttempts, int handlerAttempts, bool hasJobDefaults) =>
-        taskAttempts > 0 ? taskAttempts : handlerAttempts > 0 ? handlerAttempts : hasJobDefaults ? JobConventions.DefaultAttempts : 1;
+    internal static int AttemptsOf(int taskAttempts, int handlerAttempts, bool hasJobDefaults, bool isRecurringJob) =>
+        taskAttempts > 0 ? taskAttempts
+        : handlerAttempts > 0 ? handlerAttempts
+        : isRecurringJob ? JobConventions.ScheduledAttempts
+        : hasJobDefaults ? JobConventions.DefaultAttempts
+        : 1;
 
     /// <summary>Returns whether a failure of this attempt reaches the retry limit, or null if that is unknown.</summary>
-    internal bool? IsLastAttempt(int handlerAttempts) =>
-        CountedAttempt == 0 ? null : Decide is null && CountedAttempt >= AttemptsOf(MaxAttempts, handlerAttempts, HasJobDefaults);
+    internal bool? IsLastAttempt(int handlerAttempts) => CountedAttempt == 0
+        ? null
+        : Decide is null && CountedAttempt >= AttemptsOf(MaxAttempts, handlerAttempts, HasJobDefaults, IsRecurringJob);
 }
 
 /// <summary>An attempt that a worker is running, and its latest progress.</summary>

@@ -67,7 +67,7 @@ class Schedules:
     ) -> ScheduleInfo:
         """Creates or replaces a recurring job. Every run gets the same arguments, and a paused schedule stays paused.
 
-        Unless the options or the handler say otherwise, a run has 8 attempts, or 15 if you pass only the handler's name.
+        Unless the options or the handler say otherwise, a run has 8 attempts.
 
         Raises:
             SwimError: A .NET application declares the schedule in code (SCHEDULE_DECLARED), or the call would change a stored header

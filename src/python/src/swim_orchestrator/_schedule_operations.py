@@ -17,6 +17,8 @@ from ._runs import call_unless_missing
 # The label with which a .NET application marks the schedules that it declares in code.
 _DECLARED_BY = "declared-by"
 
+_NAME_HEADERS = "Pass each in the option headers, with its value, or None to remove it."
+
 
 @dataclass(frozen=True)
 class ScheduleInfo:
@@ -62,7 +64,7 @@ class ScheduleOperations:
         _reject_declared(name, await self._declarer_of(name, request.namespace))
         try:
             # Creating an identical schedule writes nothing, whereas every replacement is written to disk.
-            saved = await self._caller.call("CreateSchedule", request)
+            saved = await self._create(request)
         except SwimError as error:
             if error.code != "SCHEDULE_EXISTS":
                 raise
@@ -102,19 +104,32 @@ class ScheduleOperations:
         await self._caller.call("DeleteSchedule", self._request_for(name, namespace, if_exists=True))
         return True
 
+    async def _create(self, request: Message) -> Message:
+        try:
+            return await self._caller.call("CreateSchedule", request)
+        except SwimError as error:
+            # A node before version 0.8 ignores the job, and so misses the document.
+            if request.HasField("job") and "The document is empty" in error.message:
+                raise SwimError("MEMBER_TOO_OLD", "The node is too old to schedule a job. Upgrade nodes before clients.") from None
+            raise
+
     async def _replace(self, request: Message, named_headers: Mapping[str, object]) -> Message:
         request.replace = request.dry_run = True
-        changed = (await self._caller.call("CreateSchedule", request)).changed_headers
-        # A header that the call doesn't name comes from the caller's context or is missing there, so the runs could get another tenant.
-        # Swim's own headers don't say whose work it is.
-        if unnamed := [name for name in changed if name not in (*named_headers, "traceparent", "tracestate") and name[:5] != "swim-"]:
-            raise SwimError(
-                "SCHEDULE_HEADERS_DIFFER",
-                f"The schedule {request.name!r} wasn't changed, because it is stored with other values for the headers "
-                f"{', '.join(unnamed)}. Pass each in the option headers, with its value, or None to remove it.",
-            )
+        if unnamed := _unnamed_changes(await self._create(request), named_headers):
+            problem = f"The schedule {request.name!r} wasn't changed, because it is stored with other values for the headers {unnamed}."
+            raise SwimError("SCHEDULE_HEADERS_DIFFER", f"{problem} {_NAME_HEADERS}")
         request.dry_run = False
-        return await self._caller.call("CreateSchedule", request)
+        saved = await self._create(request)
+        # Another caller may have saved the schedule since the check. The old values can't be restored, because no node reveals them.
+        if unnamed := _unnamed_changes(saved, named_headers):
+            problem = f"Replacing the schedule {request.name!r} changed the headers {unnamed}."
+            try:
+                await self.pause(request.name, request.namespace)
+                remedy = "It is now paused. Set it again, and then resume it."
+            except SwimError as error:
+                remedy = f"Set it again now, because it couldn't be paused ({error.code})."
+            raise SwimError("SCHEDULE_HEADERS_DIFFER", f"{problem} {remedy} {_NAME_HEADERS}")
+        return saved
 
     async def _declarer_of(self, name: str, namespace: str) -> str | None:
         """An application may declare a schedule that it hasn't saved yet."""
@@ -131,6 +146,13 @@ class ScheduleOperations:
 
     def _or_default(self, namespace: str | None) -> str:
         return self.namespace if namespace is None else namespace
+
+
+def _unnamed_changes(schedule: Message, named_headers: Mapping[str, object]) -> str:
+    """A header that the call doesn't name comes from the caller's context or is missing there, so the runs could get another tenant."""
+    # Swim's own headers and those of a trace don't say whose work it is.
+    harmless = (*named_headers, "traceparent", "tracestate")
+    return ", ".join(name for name in schedule.changed_headers if name not in harmless and not name.startswith("swim-"))
 
 
 def _reject_declared(name: str, application: str | None) -> None:

@@ -6,13 +6,12 @@ from typing import Any, Literal, TypedDict
 from ._checks import check_choice, check_text, given_options
 from ._documents import Document
 from ._durations import Duration, to_milliseconds
-from ._handler import Call, Handler, Target
-from ._job_document import job_document
+from ._handler import Target
 from ._messages import CreateScheduleRequest, Message
 from ._requests import JobRequest, submit_request
 
-# As in C#. These retries span only about four minutes, because occurrences are skipped while a run is unfinished.
-_ATTEMPTS = 8
+# The schedule has these fields itself, or they apply only to a single job.
+_NOT_IN_JOB = ("namespace", "labels", "headers", "key", "key_is_generated", "aliases", "enqueued_by")
 
 # These belong to the caller's own run and trace, which a schedule outlives.
 _CALLER_HEADERS = ("swim-labels", "swim-from-report", "traceparent", "tracestate")
@@ -62,11 +61,10 @@ def job_schedule(handler: Target[Any] | str, arguments: object, options: Mapping
     """Returns a request without its name and cron expression."""
     given = given_options(options, JobScheduleOptions)
     job = JobRequest(handler, arguments, **_run_options(given))._finalize(namespace)
-    # Only a handler's definition shows that it has no setting of its own.
-    definition = handler.handler if isinstance(handler, Call) else handler
-    if isinstance(definition, Handler) and not definition._task.attempts:
-        job.attempts = job.attempts or _ATTEMPTS
-    return _schedule_of(job, given, document=job_document(job), format="json", input_json=job.arguments_json)
+    request = _schedule_of(job, given, job=job)
+    for name in _NOT_IN_JOB:
+        request.job.ClearField(name)
+    return request
 
 
 def workflow_schedule(document: Document, input: object, options: Mapping[str, object], namespace: str) -> Message:

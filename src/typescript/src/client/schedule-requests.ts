@@ -5,13 +5,14 @@ import type { EnqueueJobRequest, SubmitWorkflowRequest } from '../generated/swim
 import { checkOptions } from '../util/checks.js';
 import { toInt64, type Duration } from '../util/duration.js';
 import type { Handler } from '../worker/handler.js';
-import { jobDocument } from './job-document.js';
 import { JOB_SCHEDULE, WORKFLOW_SCHEDULE } from './option-checks.js';
 import { jobRequest, workflowRequest } from './requests.js';
 import type { JobScheduleOptions, ScheduleOptions, WorkflowScheduleOptions } from './schedule-options.js';
 
-// As in C#. These retries span only about four minutes, because occurrences are skipped while a run is unfinished.
-const ATTEMPTS = 8;
+// The schedule has these fields itself, or they apply only to a single job.
+const NOT_IN_JOB = {
+  namespace: '', labels: {}, headers: {}, failureHandler: '', key: '', keyIsGenerated: false, aliases: [], enqueuedBy: '',
+};
 
 // These belong to the caller's own run and trace, which a schedule outlives.
 const CALLER_HEADERS = ['swim-labels', 'swim-from-report', 'traceparent', 'tracestate'];
@@ -22,15 +23,13 @@ export function jobSchedule(
   checkOptions('schedules.set', options, JOB_SCHEDULE);
   const { priority, attempts, timeout, backoff, maxBackoff } = options;
   const job = jobRequest(handler, args, { ...runOptions(options), priority, attempts, timeout, backoff, maxBackoff }, namespace);
-  // Only a handler's definition shows that it has no setting of its own.
-  if (typeof handler !== 'string' && handler.options.attempts === undefined) job.attempts ||= ATTEMPTS;
-  return scheduleOf(job, { document: jobDocument(job), format: 'json', inputJson: job.argumentsJson, documents: {} }, options);
+  return { ...scheduleOf(job, options), job: { ...job, ...NOT_IN_JOB } };
 }
 
 export function workflowSchedule(document: string | object, options: WorkflowScheduleOptions, namespace: string): CreateScheduleRequest {
   checkOptions('schedules.setWorkflow', options, WORKFLOW_SCHEDULE);
   const run = workflowRequest(document, { ...runOptions(options), input: options.input, documents: options.documents }, namespace);
-  return scheduleOf(run, run, options);
+  return { ...scheduleOf(run, options), document: run.document, format: run.format, inputJson: run.inputJson, documents: run.documents };
 }
 
 function runOptions({ namespace, labels, failureHandler, headers = {} }: ScheduleOptions) {
@@ -39,9 +38,7 @@ function runOptions({ namespace, labels, failureHandler, headers = {} }: Schedul
 }
 
 function scheduleOf(
-  { namespace, labels, failureHandler, headers }: EnqueueJobRequest | SubmitWorkflowRequest,
-  { document, format, inputJson, documents }: Pick<SubmitWorkflowRequest, 'document' | 'format' | 'inputJson' | 'documents'>,
-  options: ScheduleOptions,
+  { namespace, labels, failureHandler, headers }: EnqueueJobRequest | SubmitWorkflowRequest, options: ScheduleOptions,
 ): CreateScheduleRequest {
   const kept = Object.entries(headers).filter(([name]) => options.headers?.[name] !== null && !CALLER_HEADERS.includes(name));
   return create(CreateScheduleRequestSchema, {
@@ -49,10 +46,6 @@ function scheduleOf(
     labels,
     failureHandler,
     headers: Object.fromEntries(kept),
-    document,
-    format,
-    inputJson,
-    documents,
     timeZone: options.zone,
     jitter: textOf(options.jitter),
     overlap: options.overlap === 'cancelRunning' ? 'cancel_running' : options.overlap,

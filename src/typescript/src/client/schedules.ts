@@ -59,7 +59,7 @@ export class Schedules {
 
   /**
    * Creates or replaces a recurring job. Every run gets the same arguments, and a paused schedule stays paused. Unless the options or the
-   * handler say otherwise, a run has 8 attempts, or 15 if you pass only the handler's name.
+   * handler say otherwise, a run has 8 attempts.
    *
    * It rejects with `SCHEDULE_DECLARED` if a .NET application declares the schedule in code, and with `SCHEDULE_HEADERS_DIFFER` if it
    * would change a stored header that isn't in the option `headers`.
@@ -135,16 +135,39 @@ export class Schedules {
     if (DECLARED_BY in labels) throw new TypeError(`The label '${DECLARED_BY}' marks schedules that are declared in code. Choose another.`);
     rejectDeclared(name, await this.#declarerOf(namespace, name, signal));
 
-    const send = (fields: Partial<CreateScheduleRequest>) =>
-      this.#failover.call((api, call) => api.createSchedule({ ...request, ...fields }, call), signal);
     // Creating an identical schedule writes nothing, whereas every replacement is written to disk.
-    const saved = await send({}).catch(async (error: unknown) => {
+    const saved = await this.#create(request, signal).catch((error: unknown) => {
       if (!hasCode(error, 'SCHEDULE_EXISTS')) throw error;
-      rejectUnnamedHeaders(name, (await send({ replace: true, dryRun: true })).changedHeaders, headers);
-      return send({ replace: true });
+      return this.#replace(request, headers, signal);
     });
     for (const warning of saved.warnings) this.#warn(`Schedule '${name}': ${warning}`);
     return infoOf(saved);
+  }
+
+  async #create(request: CreateScheduleRequest, signal: AbortSignal | undefined): Promise<Schedule> {
+    try {
+      return await this.#failover.call((api, call) => api.createSchedule(request, call), signal);
+    } catch (error) {
+      // A node before version 0.8 ignores the job, and so misses the document.
+      if (!request.job || !(error instanceof SwimError) || !error.message.includes('The document is empty')) throw error;
+      throw new SwimError('MEMBER_TOO_OLD', 'The node is too old to schedule a job. Upgrade nodes before clients.');
+    }
+  }
+
+  async #replace(request: CreateScheduleRequest, namedHeaders: object, signal: AbortSignal | undefined): Promise<Schedule> {
+    const { name, namespace } = request;
+    const expected = unnamedChanges(await this.#create({ ...request, replace: true, dryRun: true }, signal), namedHeaders);
+    if (expected) {
+      throw headersDiffer(`The schedule '${name}' wasn't changed, because it is stored with other values for the headers ${expected}.`);
+    }
+
+    // Another caller may have saved the schedule since the check. The old values can't be restored, because no node reveals them.
+    const saved = await this.#create({ ...request, replace: true }, signal);
+    const changed = unnamedChanges(saved, namedHeaders);
+    if (!changed) return saved;
+    const remedy = await this.pause(name, { namespace }).then(
+      () => 'It is now paused. Set it again, and then resume it.', () => "Set it again now, because it couldn't be paused.");
+    throw headersDiffer(`Replacing the schedule '${name}' changed the headers ${changed}. ${remedy}`);
   }
 
   // An application may declare a schedule that it hasn't saved yet.
@@ -174,11 +197,12 @@ function rejectDeclared(name: string, application: string | undefined): void {
 
 // A header that the call doesn't name comes from the caller's context or is missing there, so the runs could get another tenant. Swim's own
 // headers don't say whose work it is.
-function rejectUnnamedHeaders(name: string, changed: readonly string[], named: object): void {
-  const unnamed = changed.filter((header) => !Object.hasOwn(named, header) && !/^swim-|^trace(parent|state)$/.test(header));
-  if (unnamed.length === 0) return;
-  const problem = `The schedule '${name}' wasn't changed, because it is stored with other values for the headers ${unnamed.join(', ')}.`;
-  throw new SwimError('SCHEDULE_HEADERS_DIFFER', `${problem} Pass each in the option 'headers', with its value, or null to remove it.`);
+function unnamedChanges({ changedHeaders }: Schedule, named: object): string {
+  return changedHeaders.filter((header) => !Object.hasOwn(named, header) && !/^swim-|^trace(parent|state)$/.test(header)).join(', ');
+}
+
+function headersDiffer(problem: string): SwimError {
+  return new SwimError('SCHEDULE_HEADERS_DIFFER', `${problem} Pass each in the option 'headers', with its value, or null to remove it.`);
 }
 
 function infoOf(schedule: Schedule): ScheduleInfo {

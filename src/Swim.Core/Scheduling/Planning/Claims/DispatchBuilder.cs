@@ -54,6 +54,7 @@ internal static class DispatchBuilder
             CountedAttempt = cells.CountFailures(task.Index, attempt.Generation) + 1,
             MaxAttempts = task.Retry.MaxAttempts,
             HasJobDefaults = task.Scheduling.UsesHandlerSettings,
+            IsRecurringJob = WorkerTerms.IsRecurring(cells, task),
         };
     }
 

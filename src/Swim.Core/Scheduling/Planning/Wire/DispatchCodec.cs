@@ -90,6 +90,11 @@ internal static class DispatchCodec
                 static (ref to, dispatch) => to.Write(dispatch.ForWorker!.HasJobDefaults),
                 static (ref from, dispatch) =>
                     dispatch with { ForWorker = dispatch.ForWorker! with { HasJobDefaults = from.ReadBoolean() } })
+            .Then(
+                static dispatch => dispatch.ForWorker!.IsRecurringJob,
+                static (ref to, dispatch) => to.Write(dispatch.ForWorker!.IsRecurringJob),
+                static (ref from, dispatch) =>
+                    dispatch with { ForWorker = dispatch.ForWorker! with { IsRecurringJob = from.ReadBoolean() } })
             .OnlyIf(static dispatch => dispatch.ForWorker is not null));
 
         table.Add(MessageType.Dispatch, new WireForm<Dispatch>(8, Write, static (ref from) => Read(ref from, minTimeoutTicks: 1))
