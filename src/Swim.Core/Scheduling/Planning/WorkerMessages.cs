@@ -27,12 +27,12 @@ internal sealed record WorkerTerms(long Group, string Capabilities, string Names
     /// <summary>True if a job's defaults apply to the attempts and the timeout that neither the task nor the handler sets.</summary>
     internal bool HasJobDefaults { get; init; }
 
-    /// <summary>True if the task has a job's defaults, and a schedule has started its run.</summary>
+    /// <summary>True if the task is a job with those defaults, and a schedule has started it.</summary>
     internal bool IsRecurringJob { get; init; }
 
     /// <summary>Returns the value of <see cref="IsRecurringJob"/> for a task.</summary>
     internal static bool IsRecurring(WorkflowCells cells, TaskDefinition task) =>
-        task.Scheduling.UsesHandlerSettings && Timetables.IsRunKey(cells.Submission!.Key);
+        task is { Scheduling.UsesHandlerSettings: true, Id: JobConventions.TaskId } && Timetables.IsRunKey(cells.Submission!.Key);
 
     /// <summary>Returns a task's retry limit. A limit of 0 means that it isn't set.</summary>
     internal static int AttemptsOf(int taskAttempts, int handlerAttempts, bool hasJobDefaults, bool isRecurringJob) =>

@@ -29,7 +29,7 @@ internal static class JobConventions
     /// <summary>The attempts of a task with <c>use_handler_settings</c>, if neither its document nor its handler sets them.</summary>
     public const int DefaultAttempts = 15;
 
-    /// <summary>Replaces <see cref="DefaultAttempts"/> in a schedule's run, which holds up later occurrences while it retries.</summary>
+    /// <summary>Replaces <see cref="DefaultAttempts"/> for a recurring job, which holds up later occurrences while it retries.</summary>
     public const int ScheduledAttempts = 8;
 
     /// <summary>The timeout of a task with <c>use_handler_settings</c>, if neither its document nor its handler sets one.</summary>
