@@ -6,7 +6,7 @@ import { SwimError } from '../dist/index.js';
 
 function save(methods) {
   const api = { getSchedule: async () => ({ labels: {} }), ...methods };
-  return new Schedules(undefined, { call: (call) => call(api) }, '', assert.fail).set('digest', '@daily', 'mail:send');
+  return new Schedules(undefined, { call: async (call) => call(api) }, '', assert.fail).set('digest', '@daily', 'mail:send');
 }
 
 test('a schedule is paused if its headers have changed since the check', async ({ mock }) => {

@@ -165,7 +165,7 @@ export class Schedules {
     const saved = await this.#create({ ...request, replace: true }, signal);
     const changed = unnamedChanges(saved, namedHeaders);
     if (!changed) return saved;
-    const remedy = await this.pause(name, { namespace }).then(
+    const remedy = await this.#failover.call((api, call) => api.pauseSchedule({ name, namespace }, call), undefined).then(
       () => 'It is now paused. Set it again, and then resume it.', () => "Set it again now, because it couldn't be paused.");
     throw headersDiffer(`Replacing the schedule '${name}' changed the headers ${changed}. ${remedy}`);
   }
