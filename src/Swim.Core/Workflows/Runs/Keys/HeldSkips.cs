@@ -1,5 +1,4 @@
 using Swim.Core.Contract;
-using Swim.Core.Primitives;
 using Swim.Core.State;
 
 namespace Swim.Core.Workflows;
