@@ -14,12 +14,7 @@ internal static class ScalarSpellings
 {
     private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
 
-    // Each format has a full date, because the parser would otherwise read the clock.
-    private static readonly string[] InstantFormats =
-    [
-        "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzz", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd",
-        "yyyyMMdd'T'HHmmss.FFFFFFFK", "yyyyMMdd",
-    ];
+    private static readonly string[] DateFormats = ["yyyy-MM-dd", "yyyyMMdd"];
 
     /// <summary>Returns null if the type is unknown, or if the value isn't one of its spellings.</summary>
     public static JsonNode? Normalize(string type, JsonNode value) => type switch
@@ -31,10 +26,8 @@ internal static class ScalarSpellings
         "uuid" => Guid.TryParse(ValueTemplate.TextOf(value).Replace("urn:uuid:", "", StringComparison.Ordinal), out var id)
             ? JsonValue.Create(id.ToString())
             : null,
-        "date" => InstantOf(value) is { } day ? JsonValue.Create(day.ToString("yyyy-MM-dd", Invariant)) : null,
-        "instant" => InstantOf(value) is { } instant
-            ? JsonValue.Create(instant.ToUniversalTime().ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", Invariant))
-            : null,
+        "date" => DateOf(ValueTemplate.TextOf(value).Split('T', 't', ' ')[0]) is { } day ? JsonValue.Create(day) : null,
+        "instant" => UnixMsOf(ValueTemplate.TextOf(value)) is { } unixMs and >= 0 ? JsonValue.Create(Rfc3339Text.Format(unixMs)) : null,
         "duration" => TimeSpan.TryParseExact(ValueTemplate.TextOf(value), "c", Invariant, out var length)
             ? JsonValue.Create(length.ToString("c", Invariant))
             : null,
@@ -53,9 +46,10 @@ internal static class ScalarSpellings
             : null;
     }
 
-    private static DateTimeOffset? InstantOf(JsonNode value) => DateTimeOffset.TryParseExact(
-        ValueTemplate.TextOf(value).Replace(' ', 'T').ToUpperInvariant(), InstantFormats, Invariant, DateTimeStyles.AssumeUniversal,
-        out var instant)
-        ? instant
-        : null;
+    private static string? DateOf(string text) =>
+        DateOnly.TryParseExact(text, DateFormats, Invariant, DateTimeStyles.None, out var date) ? date.ToString("O", Invariant) : null;
+
+    // A time without an offset counts as UTC. Times within one millisecond share a key, which can only delay a job.
+    private static long? UnixMsOf(string text) =>
+        DateOf(text) is { } day ? Rfc3339Text.Parse($"{day}T00:00Z") : Rfc3339Text.Parse(text) ?? Rfc3339Text.Parse($"{text}Z");
 }
