@@ -264,6 +264,33 @@ public sealed class MinorityKeyTests
     }
 
     [Fact]
+    public void A_cancelled_job_that_waits_for_its_key_counts_only_for_its_own_cancellation()
+    {
+        Start(3);
+        var planner = Owners[0];
+        _cluster.IsLost = static (_, _, message) => message is CheckAnswers;
+        var proposal = Job("cancelled");
+        _cluster.Ask(planner, proposal, withinMs: 30_000);
+        _cluster.RunFor(1_000);
+        var cancel = new CancelKeyCommand("default", Key, NewCall());
+        Assert.Equal([$"{proposal.Id}"], Cancel(cancel).Tasks);
+        Assert.Equal([$"{proposal.Id}"], Cancel(cancel).Tasks);
+
+        var next = Submit(planner, Job("next") with { Options = new SubmissionOptions { Call = NewCall() } }).Id;
+        _cluster.RunFor(1_000);
+
+        Assert.Equal((WorkflowState.Succeeded, null), OutcomeOf(next));
+        Assert.Equal(0, Cancel(cancel with { Call = NewCall() }).Count);
+
+        Operated Cancel(CancelKeyCommand command)
+        {
+            var reply = Assert.IsType<Operated>(_cluster.Ask(planner, command));
+            _cluster.RunFor(100);
+            return reply;
+        }
+    }
+
+    [Fact]
     public void Only_the_cancellation_of_a_job_that_the_minority_has_accepted_is_certain()
     {
         Start(3);

@@ -180,14 +180,17 @@ internal sealed class JobKeyServer(
         }
 
         history.Write(KeyRecord.OfCancellation(cancel.Namespace, cancel.Place), cancel.Call);
-        var cancelled = keyRules.Cancel(jobs, FindCancellation(cancel.Place)!, cancel.By);
+        var record = FindCancellation(cancel.Place)!;
+        var cancelled = keyRules.Cancel(jobs, record, cancel.By);
         if (turn.IsInMinorityOrDemoted) return MinorityAnswers.CancellationUnconfirmed;
-        var ids = cancelled.ConvertAll(static job => job.Id);
+
+        // A job that was stopped before it started may stay open until its key is decided. A later job can have finished by then.
+        var ids = cancelled.FindAll(job => job.HasStarted || job.StoppedAt >= record.Timestamp).ConvertAll(static job => job.Id);
         if (!store.System.Level.IsActive(ClusterVersion.V7) || GeneratedKeyPrefixes.Matches(cancel.Key))
             return AcknowledgeCancellation(caller, cancel, ids);
 
         // A new call follows every continuation that is stored, although the clocks of their owners may be somewhat ahead.
-        var recordedUs = KeyedJobs.UnixUsOf(FindCancellation(cancel.Place)!.Timestamp);
+        var recordedUs = KeyedJobs.UnixUsOf(record.Timestamp);
         var before = cancel.IsNewCall ? cancel.Call with { UnixUs = recordedUs + CallClock.SkewUsMax } : cancel.Call;
         continuations.Cancel(cancel, before, (more, failure) =>
             caller.SendReply(turn, failure ?? AcknowledgeCancellation(caller, cancel, [.. ids, .. more])));

@@ -179,7 +179,7 @@ internal sealed class KeyRenewer(TurnContext turn, CellStore store, KeyHistory h
         // The key's records are in another bucket. A call that precedes the cancellation is cancelled when it is stored.
         if (isContinuation) return job.Call == default ? CallAt(job.Created) : job.Call;
         if (byKey is not null && job.IsCancelledBy(byKey)) return byKey.Call;
-        return CallAt(job.EnteredPhase?.Timestamp ?? job.Find(CellKind.Phase, default)!.Timestamp);
+        return CallAt(job.StoppedAt);
     }
 
     // Returns the job, followed by those that have taken over its work: the newest run of its chain, or its replacement.

@@ -114,6 +114,9 @@ internal static class KeyedJobs
         public HlcTimestamp RequestedWithoutCallAt =>
             cells.Generation > 0 ? cells.EnteredPhase!.Timestamp : cells.Call == default ? cells.Created : HlcTimestamp.Zero;
 
+        /// <summary>When the workflow was stopped. Read it only if its phase isn't <c>Active</c>.</summary>
+        public HlcTimestamp StoppedAt => cells.EnteredPhase?.Timestamp ?? cells.Find(CellKind.Phase, default)!.Timestamp;
+
         /// <summary>
         /// True once the workflow has started its work. A successor, which is a run that a workflow method has continued as, always counts
         /// as started.
