@@ -51,7 +51,8 @@ internal sealed class FreedKeysChecker(Transcript transcript, FaultEvidence evid
         if (!booking.IsStored)
         {
             if (booking.Previous is { } previous && IsRepeatedAfterExpiry(cluster, previous, job)) return null;
-            return MayHaveMissedCancellation(booking) && cluster.Excuses.Use(Excuse.SkippedForCancelledJob, job)
+            return MayHaveMissedCancellation(booking) && !evidence.Keys.WasSkippedInMinority(booking.Submit.Options!.Call)
+                && cluster.Excuses.Use(Excuse.SkippedForCancelledJob, job)
                 ? null
                 : $"was skipped at {booking.AnsweredAt} for {job}, after the key was cancelled";
         }
