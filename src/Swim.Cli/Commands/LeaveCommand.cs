@@ -49,7 +49,7 @@ internal sealed class LeaveCommand
     {
         var isCancel = parsed.GetValue(_cancel);
         // The node must be named explicitly, so that a user who only tries the command doesn't remove the default node permanently.
-        if (!isCancel && (_node.IsEmpty(parsed) || !_node.IsNamed(run, parsed)))
+        if (!isCancel && !_node.IsNamed(run, parsed))
             throw new BadInputException("Which node should leave? Give a NODE, or its address with --server.");
         using var node = await _node.ConnectAsync(run, parsed, cancel).ConfigureAwait(false);
         var request = new LeaveRequest { Cancel = isCancel, Force = parsed.GetValue(_force) };

@@ -23,9 +23,6 @@ internal sealed class NodeArgument
     /// </summary>
     public bool IsNamed(CommandRun run, ParseResult parsed) => parsed.GetValue(_node) is { Length: > 0 } || run.ServerArguments.Length > 0;
 
-    /// <summary>Returns true if the argument is an empty string, as from a shell variable that isn't set.</summary>
-    public bool IsEmpty(ParseResult parsed) => parsed.GetValue(_node) is "";
-
     /// <summary>Creates a client that connects only to the selected node. The caller must dispose it.</summary>
     /// <exception cref="BadInputException">
     /// The argument doesn't match exactly one running member, or it is absent and there are several servers.

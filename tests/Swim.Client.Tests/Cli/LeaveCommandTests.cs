@@ -38,7 +38,7 @@ public sealed class LeaveCommandTests : IAsyncLifetime
     {
         var run = await CliRun.OfAsync(["leave", "", "-s", Server]);
 
-        Assert.Contains("Which node should leave?", run.Error, StringComparison.Ordinal);
+        Assert.Contains("NODE is empty", run.Error, StringComparison.Ordinal);
         Assert.Empty(_asked);
     }
 
