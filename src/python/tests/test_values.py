@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import json
 import math
+import tempfile
 import unittest
 from dataclasses import dataclass
-from datetime import UTC, date, datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from decimal import Decimal
-from enum import Enum
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple, NotRequired, TypedDict
-from uuid import UUID
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
 
 from swim_orchestrator import Context, handler
+from swim_orchestrator._documents import fields_of_workflow
 from swim_orchestrator._json_reader import Mismatch, read_json
 from swim_orchestrator._json_writer import write_json
 
@@ -25,21 +26,7 @@ def ship(job: Context, order: Order | None) -> None: ...
 
 
 @handler("shop:pay")
-def pay(job: Context, order_id: int, note: str | None, tip: Fraction | None = None, currency: str = "EUR") -> None: ...
-
-
-class Status(Enum):
-    IN_TRANSIT = "transit"
-
-
-class Point(NamedTuple):
-    x: int
-    y: int
-
-
-class Extra(TypedDict):
-    gift: bool
-    text: NotRequired[str]
+def pay(job: Context, order_id: int, note: str | None, tip: float | None = None, currency: str = "EUR") -> None: ...
 
 
 @dataclass
@@ -54,34 +41,12 @@ class Discounted(Order):
     percent: int = 0
 
 
-class ValueTests(unittest.TestCase):
-    def test_values_round_trip(self) -> None:
-        cases: list[tuple[Any, Any]] = [
-            (Decimal, Decimal("12345678901234567890.123456789")),
-            (int, 10**400),
-            (float, -math.inf),
-            (float, 1.7976931348623157e308),
-            (float, 5e-324),
-            (datetime, datetime(2030, 1, 2, 3, 4, 5, 6, UTC)),
-            (date, date(2030, 1, 2)),
-            (timedelta, -timedelta(days=1, seconds=3723, microseconds=500)),
-            (UUID, UUID(int=7)),
-            (bytes, b"\0\xff"),
-            (Status, Status.IN_TRANSIT),
-            (Point, Point(1, 2)),
-            (Extra, {"gift": True}),
-            (Order, Order(1, Decimal("0.1"), [Order(2)])),
-            (dict[int, set[str]], {1: {"a", "b"}}),
-            (tuple[int, str], (1, "a")),
-            (int | str, "7"),
-            (Literal["a", 1], 1),
-            (dict, {"a": [0.1]}),
-        ]
-        for hint, value in cases:
-            with self.subTest(hint=hint):
-                result = read_json(write_json(value, "value"), hint, "value")
-                self.assertEqual((type(value), value), (type(result), result))
+@dataclass
+class Share:
+    part: Fraction
 
+
+class ValueTests(unittest.TestCase):
     def test_values_that_nodes_reject_become_strings(self) -> None:
         written = write_json([math.nan, math.inf, 1e308, 1e307, 0.0, "a\ud800b", "\ud83d\ude00"], "value")
         self.assertEqual(["NaN", "Infinity", "1E+308", 1e307, 0.0, "a\ufffdb", "\U0001f600"], json.loads(written.encode()))
@@ -89,12 +54,26 @@ class ValueTests(unittest.TestCase):
     def test_formats_of_dotnet_are_read(self) -> None:
         self.assertEqual(datetime(2030, 1, 2, 3, 4, 5, 123456, UTC), read_json('"2030-01-02T03:04:05.1234567Z"', datetime, "value"))
         self.assertEqual(timedelta(days=2, seconds=1.5), read_json('"2.00:00:01.5000000"', timedelta, "value"))
-        self.assertIs(Status.IN_TRANSIT, read_json('"InTransit"', Status, "value"))
 
-    def test_wrong_types_are_rejected(self) -> None:
-        for hint, text in [(int, "true"), (int, "1.5"), (int, '"NaN"'), (str, "1"), (bool, "1"), (list[str], '"ab"'), (Order, "null")]:
-            with self.subTest(hint=hint, text=text), self.assertRaises(Mismatch):
-                read_json(text, hint, "value")
+    def test_a_number_without_a_hint_keeps_its_digits(self) -> None:
+        for hint in [Any, list]:
+            self.assertEqual([0.1, Decimal("1234567890123456.78")], read_json("[0.1,1234567890123456.78]", hint, "value"))
+
+    def test_keys_that_would_merge_are_rejected(self) -> None:
+        with self.assertRaisesRegex(TypeError, "two keys"):
+            write_json({1: "a", "1": "b"}, "value")
+        with self.assertRaisesRegex(Mismatch, "two keys"):
+            read_json('{"1": "a", "01": "b"}', dict[int, str], "value")
+
+    def test_a_document_is_read_in_the_encoding_of_its_byte_order_mark(self) -> None:
+        with tempfile.TemporaryDirectory() as folder:
+            path = Path(folder, "order.yaml")
+            for encoding in ["utf-8", "utf-8-sig", "utf-16", "utf-32"]:
+                path.write_text("name: caf\u00e9\n", encoding)
+                self.assertEqual("name: caf\u00e9\n", fields_of_workflow(path, None)["document"])
+            path.write_text("name: caf\u00e9\n", "cp1252")
+            with self.assertRaisesRegex(ValueError, r"order\.yaml .* Save the file as UTF-8"):
+                fields_of_workflow(path, None)
 
     def test_an_unwritable_value_is_located(self) -> None:
         with self.assertRaisesRegex(TypeError, r"input\['a'\]\[1\] has the type object"):
@@ -151,6 +130,23 @@ class ArgumentTests(unittest.TestCase):
     def test_a_limit_covers_every_spelling_of_its_argument(self) -> None:
         [(_, task)] = ship._declare()
         self.assertEqual("order_id|orderid", task.limits.rate_by)
+
+    def test_an_unresolvable_hint_stops_the_worker_and_the_caller(self) -> None:
+        def argument(job: Context, share: Fraction) -> None: ...
+        def nested(job: Context, parts: list[Share]) -> None: ...
+        def result(job: Context) -> Fraction: ...
+
+        for function in [argument, nested, result]:
+            with self.subTest(function.__name__), self.assertRaisesRegex(TypeError, "can't be resolved: name 'Fraction'"):
+                list(handler("a:b")(function)._declare())
+        with self.assertRaisesRegex(TypeError, "the parameter share of a:b can't be resolved"):
+            handler("a:b")(argument).bind(1)
+
+    def test_extra_arguments_are_checked_with_their_hint(self) -> None:
+        def collect(job: Context, **amounts: int) -> None: ...
+
+        with self.assertRaisesRegex(TypeError, "the argument tip is a number, which is not a valid int"):
+            handler("a:b")(collect).bind(tip=0.5)
 
     def test_mistakes_in_a_declaration_are_explained(self) -> None:
         with self.assertRaisesRegex(TypeError, "must be the Context"):

@@ -3,7 +3,6 @@
 import asyncio
 import contextlib
 import inspect
-import json
 import logging
 import threading
 import traceback
@@ -16,7 +15,7 @@ from ._documents import ChildWorkflow, fields_of_workflow
 from ._errors import Cancelled, PermanentError, Snooze, TaskError
 from ._executor import Executor
 from ._handler import Handler
-from ._json_reader import Mismatch
+from ._json_reader import Mismatch, read_json
 from ._json_writer import write_json
 from ._lost_data import reject_lost_data
 from ._messages import Message
@@ -46,7 +45,7 @@ class Attempt:
         self._assignment = assignment
         self._handler = handler
         self._executor = executor
-        self._has_sensitive_values = bool(assignment.headers.get(HEADER) or (handler and handler._sensitive))
+        self._has_sensitive_values = bool(assignment.headers.get(HEADER) or (handler and handler._sensitive_paths))
         self._lock = threading.Lock()
         self._task: asyncio.Task[None] | None = None
         self._is_awaiting = False
@@ -133,7 +132,7 @@ class Attempt:
         if assignment.HasField("decide"):
             raise PermanentError(f"{assignment.tool} is a Python handler, and can't run as a workflow method.", code="NOT_A_METHOD")
         if assignment.checkpoint_json:
-            self._context.last_checkpoint = json.loads(assignment.checkpoint_json)
+            self._context.last_checkpoint = read_json(assignment.checkpoint_json, Any, "The checkpoint")
         is_call = assignment.task_id in _TASKS_THAT_RETRY_MISMATCHES
         try:
             arguments = self._handler._parameters.read(assignment.arguments_json, in_part=not is_call)
@@ -151,7 +150,8 @@ class Attempt:
             else:
                 if self._handler is not None:
                     reject_lost_data(result, self._handler._parameters.result_hint, "The result")
-                workflow, output = None, write_json(result, "The result")
+                # A secret has passed that check only if the return type declares it, and so the handler has marked it.
+                workflow, output = None, write_json(result, "The result", set())
                 size = len(output.encode())
         except Exception as error:
             self._report(PermanentError(_text_of(error), code="INVALID_RESULT"))

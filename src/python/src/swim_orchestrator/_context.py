@@ -1,7 +1,6 @@
 """Defines what a handler knows about its attempt, and how it reports to the cluster."""
 
 import contextvars
-import json
 import logging
 import math
 import threading
@@ -11,7 +10,9 @@ from typing import Any
 
 from ._durations import Duration, to_milliseconds
 from ._errors import Cancelled, PermanentError
+from ._json_reader import read_json
 from ._json_writer import write_json
+from ._lost_data import reject_lost_data
 from ._outbox import Outbox
 
 _CHECKPOINT_BYTES_MAX = 32 * 1024
@@ -97,10 +98,11 @@ class Context:
     def checkpoint(self, value: object) -> None:
         """Saves up to 32 KiB for the next attempt, which finds the value in `last_checkpoint`. A crash can lose the latest checkpoint."""
         text = write_json(value, "The checkpoint")
+        reject_lost_data(value, Any, "The checkpoint")
         if (size := len(text.encode())) > _CHECKPOINT_BYTES_MAX:
             message = f"The checkpoint has {size} bytes, and {_CHECKPOINT_BYTES_MAX} are allowed. Save a position instead of the data."
             raise PermanentError(message, code="CHECKPOINT_TOO_LARGE")
-        self.last_checkpoint = json.loads(text)
+        self.last_checkpoint = read_json(text, Any, "The checkpoint")
         self._outbox.checkpoint(text)
 
     def log(self, text: str, level: str = "info") -> None:

@@ -1,5 +1,6 @@
 """Accepts workflow documents in the forms that applications have them."""
 
+import json
 import os
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -24,14 +25,21 @@ class ChildWorkflow:
     input: object = None
 
 
-def fields_of_workflow(document: Document, input: object) -> dict[str, str]:
-    """Returns the fields with which the API receives a document and its input."""
+def fields_of_workflow(document: Document, input: object, sensitive: set[str] | None = None) -> dict[str, str]:
+    """Returns the fields with which the API receives a document and its input. For `sensitive`, see `write_json`."""
     if isinstance(document, Mapping):
         text = write_json(document, "document")
     elif not isinstance(document, str):
-        text = Path(document).read_text(encoding="utf-8-sig")
+        text = _read(Path(document))
     elif ":" not in document[2:] and document.endswith((".yaml", ".yml", ".json")):
         raise ValueError(f"{document!r} looks like a file name, but a string must be the document itself. Pass Path({document!r}).")
     else:
         text = document
-    return {"document": text, "input_json": "" if input is None else write_json(input, "input")}
+    return {"document": text, "input_json": "" if input is None else write_json(input, "input", sensitive)}
+
+
+def _read(path: Path) -> str:
+    try:
+        return path.read_text(encoding=json.detect_encoding(path.read_bytes()))
+    except UnicodeDecodeError as error:
+        raise ValueError(f"{path} has an invalid character at byte {error.start}. Save the file as UTF-8.") from None

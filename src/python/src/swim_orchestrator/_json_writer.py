@@ -4,33 +4,58 @@ import base64
 import dataclasses
 import json
 import math
+import re
 from collections import deque
 from collections.abc import Mapping, Set, ValuesView
-from datetime import date, time, timedelta
+from contextvars import ContextVar
+from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
 from pathlib import PurePath
 from typing import Any
 from uuid import UUID
 
+from . import _models
+from ._enums import stored_form_of
+from ._hints import model_fields_of
+
 # A node accepts numbers below 10 to this power, with no digit beyond this many decimal places.
 _MAGNITUDE_MAX = 308
 
-_quote = json.JSONEncoder(ensure_ascii=False).encode
+_MARKABLE_NAME = re.compile(r"[A-Za-z_][\w-]{0,63}", re.ASCII)
+
+_quote = json.encoder.encode_basestring
+
+# For each secret that has been written, the name of the nearest member around it, or "" until that is known.
+_secrets: ContextVar[list[str] | None] = ContextVar("secrets", default=None)
 
 
-class _Unwritable(Exception):
+class Fields(dict[str, object]):
+    """The members of a record, as opposed to a dictionary that the application has built."""
+
+
+class _Unwritable(TypeError):
     path = ""
 
 
-def write_json(value: object, name: str) -> str:
-    """Serializes a value. Raises TypeError or ValueError with a message that starts with the name."""
+def write_json(value: object, name: str, sensitive: set[str] | None = None) -> str:
+    """Serializes a value. Raises TypeError or ValueError with a message that starts with the name.
+
+    The paths that mask the value's secrets are added to `sensitive`. Without it, a secret is rejected.
+    """
+    secrets: list[str] = []
+    token = _secrets.set(None if sensitive is None else secrets)
     try:
-        return well_formed(_write(value))
+        text = well_formed(_write(value))
     except _Unwritable as error:
         raise TypeError(f"{name}{error.path} {error}") from None
     except RecursionError:
         raise ValueError(f"{name} contains itself, or is nested too deeply for JSON.") from None
+    finally:
+        _secrets.reset(token)
+    if sensitive is not None and secrets:
+        sensitive.update(path if _MARKABLE_NAME.fullmatch(path) else "*" for path in secrets)
+    return text
 
 
 def well_formed(text: str) -> str:
@@ -45,38 +70,93 @@ def members_of(value: Any) -> Mapping[Any, object] | None:
     if isinstance(value, type):
         return None
     if dataclasses.is_dataclass(value):
-        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+        return Fields({field.name: getattr(value, field.name) for field in dataclasses.fields(value) if hasattr(value, field.name)})
     if isinstance(value, tuple) and hasattr(value, "_fields"):
-        return dict(zip(value._fields, value, strict=True))
-    if hasattr(value, "model_dump"):
-        dumped = value.model_dump(mode="json", by_alias=True)
-        return dumped if isinstance(dumped, Mapping) else None
+        return Fields(zip(value._fields, value, strict=True))
+    if _models.is_model(type(value)):
+        content = _content_of_model(value)
+        return Fields(content) if isinstance(content, Mapping) else None
     return None
 
 
+def _content_of_model(model: Any) -> object:
+    kind = type(model)
+    if _models.has_model_serializer(kind):
+        return _dump(model)
+    fields = model_fields_of(kind)
+    if _models.is_root_model(kind):
+        return _dump(model) if fields[0].is_custom else model.root
+    members = {}
+    for field in fields:
+        declared, value = kind.model_fields[field.attribute], getattr(model, field.attribute)
+        if declared.exclude:
+            # The application may rely on the exclusion to keep the value private, so it is neither sent nor dropped.
+            if declared.is_required() or value != declared.get_default(call_default_factory=True):
+                raise _Unwritable(f"would lose {kind.__name__}.{field.attribute}, which has exclude=True. Remove that, or the value.")
+        elif field.is_custom:
+            members.update(_dump(model, {field.attribute}))
+        else:
+            members[field.name] = value
+    members.update(model.model_extra or {})
+    # Other languages and documents can read computed fields. Python computes them again.
+    for name, attribute in _models.computed_names_of(kind).items():
+        members[name] = model.model_dump(mode="json", by_alias=True, include={attribute})[name]
+    return members
+
+
+def _dump(model: Any, include: set[str] | None = None) -> Any:
+    dumped = model.model_dump(mode="json", by_alias=True, round_trip=True, include=include)
+    if repr(_models.HIDDEN_SECRET) in repr(dumped):
+        raise _Unwritable(f"would lose a secret, which Pydantic hides in {type(model).__name__}. Give the secret a field of its own.")
+    return dumped
+
+
 def _write(value: Any) -> str:
+    if type(value) is str:
+        return _quote(value)
     if value is None:
         return "null"
     if isinstance(value, Enum):
-        return _write(value.value)
+        return _write(stored_form_of(value))
     if isinstance(value, str):
         return _quote(value)
     if isinstance(value, bool):
         return "true" if value else "false"
     if isinstance(value, int | float | Decimal):
         return _write_number(value)
-    if (members := members_of(value)) is not None:
-        return "{" + ",".join([f"{_write_key(key)}:{_write_member(key, member)}" for key, member in members.items()]) + "}"
+    if type(value) is not list and (members := members_of(value)) is not None:
+        return _write_object(members)
     if isinstance(value, list | tuple | Set | deque | range | ValuesView):
         items = [_write_member(index, item) for index, item in enumerate(value)]
         # The order of a set differs between processes, and a repeated submission must have the same input.
         return "[" + ",".join(sorted(items) if isinstance(value, set | frozenset) else items) + "]"
     if (text := _text_of(value)) is not None:
         return _quote(text)
+    if _models.is_secret(type(value)):
+        if (secrets := _secrets.get()) is None:
+            raise _Unwritable("is a secret, which can't be masked here. Pass it in the arguments of a job or the input of a workflow.")
+        secrets.append("")
+        return _write(value.get_secret_value())
+    if _models.is_model(type(value)):
+        return _write(_content_of_model(value))
     # Arrays and scalars of NumPy.
     if hasattr(value, "tolist") and not isinstance(value, type):
         return _write(value.tolist())
     raise _Unwritable(f"has the type {type(value).__name__}, which JSON can't represent. Use a dict, a list or a dataclass.")
+
+
+def _write_object(members: Mapping[Any, object]) -> str:
+    secrets = _secrets.get()
+    written = {}
+    for key, member in members.items():
+        known = len(secrets) if secrets else 0
+        text = _write_member(key, member)
+        if secrets and len(secrets) > known:
+            secrets[known:] = {path or (key if type(key) is str else "*") for path in secrets[known:]}
+        written[_quote(key) if type(key) is str else _write_key(key)] = text
+    if len(written) < len(members):
+        raise _Unwritable("has two keys that are the same in JSON, such as 1 and '1'. Use keys of one type.")
+    return "{" + ",".join([f"{key}:{text}" for key, text in written.items()]) + "}"
 
 
 def _write_member(key: object, value: object) -> str:
@@ -89,7 +169,7 @@ def _write_member(key: object, value: object) -> str:
 
 def _write_key(key: object) -> str:
     text = _write(key)
-    if text[0] in "[{":
+    if text[0] in "[{" or _models.is_secret(type(key)):
         raise _Unwritable(f"has a key of the type {type(key).__name__}. Use strings or numbers as keys.")
     return text if text[0] == '"' else f'"{text}"'
 
@@ -107,6 +187,12 @@ def _write_number(value: float | Decimal) -> str:
 
 
 def _text_of(value: object) -> str | None:
+    # A zone that has an offset regardless of the date, such as ZoneInfo("UTC"), is equivalent to that offset.
+    if isinstance(value, datetime | time) and value.tzinfo is not None and value.tzinfo.utcoffset(None) is None:
+        raise _Unwritable(
+            f"has the time zone {value.tzinfo}, but JSON keeps only an offset, which ignores daylight saving time. "
+            "Convert it with astimezone(UTC), and pass the zone's name separately if the receiver needs it."
+        )
     if isinstance(value, date | time):
         return value.isoformat()
     if isinstance(value, timedelta):

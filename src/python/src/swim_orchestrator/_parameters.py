@@ -4,15 +4,18 @@ import functools
 import inspect
 import logging
 import re
-from collections.abc import Callable, Mapping, Sequence
+import typing
+from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
 from typing import Any
 
 from ._context import Context
 from ._documents import ChildWorkflow
-from ._hints import Member, alternatives_of, fields_of, member_names_in, name_of, resolve, signature_of, unwrap
+from ._hints import Member, alternatives_of, fields_of, hints_in, holds_secret, member_names_in, name_of, resolve, signature_of, unwrap
 from ._json_reader import Mismatch, convert, convert_members, parse_json, reads_in_part, reject_renames
-from ._json_writer import members_of
+from ._json_writer import Fields, members_of
 from ._lost_data import reject_lost_data
+from ._models import computed_names_of
+from ._unions import reject_ambiguous_union
 
 # The .NET client passes a value that it can't split into arguments under the first name, and marks a null record with the second.
 _WHOLE_VALUE = "swim-value"
@@ -30,7 +33,7 @@ class Parameters:
 
     def __init__(self, handler_name: str, function: Callable[..., object]) -> None:
         self._name = handler_name
-        self._globals = _globals_of(function)
+        self._function = function
         signature = signature_of(function)
         parameters = list(signature.parameters.values())
         if not parameters or not self._is_context(parameters[0]):
@@ -44,19 +47,40 @@ class Parameters:
         self._rest = next((one for one in parameters if one.kind is one.VAR_KEYWORD), None)
         self._ignored: set[str] = set()
 
+    @property
+    def _globals(self) -> dict[str, Any]:
+        variables = {variable.__name__: variable for variable in getattr(self._function, "__type_params__", ())}
+        return _globals_of(self._function) | variables
+
     @functools.cached_property
     def result_hint(self) -> Any:
-        hint = resolve(self._signature.return_annotation, self._globals)
+        hint = self._returned
         # The result of a handler that returns a workflow is that workflow's output, whose type is unknown.
         return Any if hint is type(None) or ChildWorkflow in alternatives_of(hint) else hint
 
     @functools.cached_property
+    def _returned(self) -> Any:
+        hint = resolve(self._signature.return_annotation, self._globals, f"the result of {self._name}")
+        # A synchronous function can return an awaitable, which the worker awaits.
+        return typing.get_args(hint)[-1] if typing.get_origin(hint) in (Awaitable, Coroutine) and typing.get_args(hint) else hint
+
+    @functools.cached_property
+    def _rest_hint(self) -> Any:
+        return self._hint_of(self._rest) if self._rest else Any
+
+    @functools.cached_property
     def _members(self) -> list[Member]:
-        return [
-            Member.of(parameter, resolve(parameter.annotation, self._globals))
-            for parameter in self._signature.parameters.values()
-            if parameter is not self._rest
-        ]
+        return [Member.of(one, self._hint_of(one)) for one in self._signature.parameters.values() if one is not self._rest]
+
+    @functools.cached_property
+    def _all_members(self) -> list[Member]:
+        """The parameters, and the fields of every record in the arguments and the result. Raises TypeError for an unusable hint."""
+        members = list(self._members)
+        results = [hint for hint in alternatives_of(self._returned) if hint is not ChildWorkflow]
+        for hint in hints_in([self.result_hint, *results, self._rest_hint, *(member.hint for member in members)]):
+            reject_ambiguous_union(hint, self._name)
+            members += fields_of(hint) or ()
+        return members
 
     @functools.cached_property
     def _record_fields(self) -> tuple[Member, ...] | None:
@@ -91,26 +115,37 @@ class Parameters:
         return self.prepare(named)
 
     def prepare(self, arguments: Mapping[str, object]) -> Mapping[str, object]:
-        """Returns the arguments to enqueue. Raises TypeError if one is missing, which would otherwise fail every attempt."""
+        """Returns the arguments to enqueue. Raises TypeError if one is missing, or wouldn't arrive as it is."""
         if self._is_wrapped_record(arguments):
             [record] = arguments.values()
             self.check_record(record)
             fields = members_of(record)
             arguments = {_WHOLE_VALUE: record} if fields is None else fields
-        if list(arguments) == [_WHOLE_VALUE] or (not arguments and self._record_fields and self._members[0].has_default):
+        if list(arguments) == [_WHOLE_VALUE]:
+            if len(self._members) == 1 and not self._rest:
+                self._check(arguments[_WHOLE_VALUE], self._members[0])
             return arguments
-        names = {str(name): None for name in arguments}
+        # The fields of a record have been checked with their record.
+        if self._record_fields is not None and (isinstance(arguments, Fields) or (not arguments and self._members[0].has_default)):
+            return arguments
+        values = {str(name): value for name, value in arguments.items()}
         for member in self._arguments:
-            if (key := member.key_in(names)) is not None:
-                reject_lost_data(arguments.get(key), member.hint, f"{self._name}: the argument {member.name}")
-            elif member.is_required:
-                raise TypeError(f"{self._name}: the argument {member.name} is missing.{self._usage()}")
+            if (key := member.key_in(values)) is None:
+                if member.is_required:
+                    raise TypeError(f"{self._name}: the argument {member.name} is missing.{self._usage()}")
+            elif self._record_fields is None:
+                self._check(values[key], member)
+        if self._record_fields is not None:
+            reject_lost_data(values, self._members[0].hint, f"{self._name}: the argument {self._members[0].name}", may_have_more=True)
+        elif self._rest:
+            for name in self._unmatched(values):
+                self._check(values[name], Member(name, self._rest_hint, False))
         return arguments
 
     def check_record(self, record: object) -> None:
-        """Raises TypeError if the only parameter is a record, and would lose data of this value."""
-        if self._record_fields is not None:
-            reject_lost_data(record, self._members[0].hint, f"{self._name}: the argument {self._members[0].name}")
+        """Raises TypeError if the only parameter is a record, and wouldn't receive this record as it is. `prepare` checks the rest."""
+        if self._record_fields is not None and record is not None and not isinstance(record, Mapping):
+            self._check(record, self._members[0])
 
     def limit_source(self, setting: str, by: str | None) -> str:
         """Returns a setting such as rate_by with every spelling of its argument, so that no caller escapes the limit."""
@@ -124,29 +159,49 @@ class Parameters:
         raise ValueError(f"{self._name}: {setting} is {by!r}, which is not an argument.{self._usage()} For a header, write 'header:NAME'.")
 
     def sensitive_paths(self, entries: Sequence[str]) -> list[str]:
-        """Returns the entries in every form in which their values can be stored. Raises ValueError for an entry that can match nothing."""
-        paths = list(entries)
+        """Returns the entries in every form in which their values can be stored. Secrets need no entry.
+
+        Raises ValueError for an entry that can match nothing, and TypeError for a hint that is unresolved or ambiguous.
+        """
         for entry in entries:
             self._check_sensitive(entry)
+        paths = [*entries, *(member.name for member in self._all_members if holds_secret(member.hint))]
+        # These values have no name that a path could match.
+        if holds_secret(self._returned) or holds_secret(self._rest_hint):
+            paths.append("*")
+        for member in self._all_members:
+            names = {_normalized(name): name for name in (member.name, *member.aliases)}
+            for path in list(paths) if len(names) > 1 else ():
+                steps = path.split(".")
+                paths += [".".join([*steps[:index], name, *steps[index + 1:]])
+                          for index, step in enumerate(steps) if _normalized(step) in names
+                          for name in names.values() if _normalized(name) != _normalized(step)]
+            paths = list(dict.fromkeys(paths))
+        for entry in list(paths):
             first, _, rest = entry.partition(".")
             if len(self._members) != 1 or _normalized(first) != _normalized(self._members[0].name):
                 continue
             # The only parameter can arrive without its name: as a whole value, or as the fields of its record.
             paths.append(f"{_WHOLE_VALUE}.{rest}" if rest else _WHOLE_VALUE)
             if self._record_fields is not None:
-                paths += [rest] if rest else [field.name for field in self._record_fields]
+                paths += [rest] if rest else [name for field in self._record_fields for name in (field.name, *field.aliases)]
         return list(dict.fromkeys(paths))
 
     def may_be_in_result(self, paths: Sequence[str]) -> bool:
         """Returns False if the return type shows that none of these sensitive paths match a member of the result."""
-        names = member_names_in([resolve(self._signature.return_annotation, self._globals)])
+        names = member_names_in([self._returned])
         if names is None or not all(map(_PLAIN_PATH.fullmatch, paths)):
             return True
         return not set(map(_normalized, names)).isdisjoint(_normalized(path.rpartition(".")[2]) for path in paths)
 
+    def _hint_of(self, parameter: inspect.Parameter) -> Any:
+        return resolve(parameter.annotation, self._globals, f"the parameter {parameter.name} of {self._name}")
+
+    def _check(self, value: object, member: Member) -> None:
+        reject_lost_data(value, member.hint, f"{self._name}: the argument {member.name}")
+
     def _check_sensitive(self, entry: str) -> None:
-        result = resolve(self._signature.return_annotation, self._globals)
-        nested = None if self._rest else member_names_in([result, *(member.hint for member in self._members)])
+        nested = None if self._rest else member_names_in([self._returned, *(member.hint for member in self._members)])
         if nested is None or not _PLAIN_PATH.fullmatch(entry):
             return
         known = {_normalized(name) for name in (*nested, *(member.name for member in self._members))}
@@ -165,8 +220,7 @@ class Parameters:
             return self._read_record(values)
         named = convert_members(values, self._members, lambda name: f"the argument {name}")
         if self._rest:
-            hint = resolve(self._rest.annotation, self._globals)
-            return {name: convert(values[name], hint, f"the argument {name}") for name in self._unmatched(values)} | named
+            return {name: convert(values[name], self._rest_hint, f"the argument {name}") for name in self._unmatched(values)} | named
         reject_renames(values, self._members, lambda name: f"the argument {name}")
         self._warn_of_ignored(values)
         return named
@@ -178,7 +232,8 @@ class Parameters:
             return self._read_whole(*values.values())
         if not values and self._members[0].has_default:
             return {}
-        self._warn_of_ignored(values)
+        computed = [name for kind in alternatives_of(self._members[0].hint) for name in computed_names_of(kind)]
+        self._warn_of_ignored({name: value for name, value in values.items() if name not in computed})
         return self._read_whole(values)
 
     def _read_whole(self, value: object) -> dict[str, Any]:
@@ -208,7 +263,11 @@ class Parameters:
     def _is_context(self, parameter: inspect.Parameter) -> bool:
         if parameter.kind not in (parameter.POSITIONAL_ONLY, parameter.POSITIONAL_OR_KEYWORD):
             return False
-        hint = resolve(parameter.annotation, self._globals)
+        try:
+            hint = self._hint_of(parameter)
+        except TypeError:
+            # The context is never converted, so its type may exist only for type checkers.
+            hint = Any
         if hint in (Any, object):
             return parameter.name.strip("_") in ("", "job", "context", "ctx") or "Context" in str(parameter.annotation)
         return Context in alternatives_of(hint)

@@ -111,6 +111,7 @@ class JobRequest:
         if members is None:
             raise TypeError(f"The arguments must be a dict or a dataclass, not {type(arguments).__name__}. Write {{'name': value}}.")
         self._result_hint: Any = Any
+        marks: set[str] = set()
         self._message = EnqueueJobRequest()
         _apply(self._message, options, JobOptions)
         if isinstance(handler, Handler):
@@ -120,15 +121,15 @@ class JobRequest:
             self._message.handler = handler.name
             self._message.aliases.extend(handler.aliases)
             # The header masks the job even before a worker has declared the handler.
-            if handler._sensitive:
-                self._message.headers[HEADER] = ",".join(filter(None, [self._message.headers.get(HEADER), *handler._sensitive_paths]))
+            marks.update(handler._sensitive_paths)
             if handler._task.limits.needs_majority and not self._message.consistency:
                 self._message.consistency = "majority"
         elif isinstance(handler, str):
             self._message.handler = handler
         else:
             raise TypeError(f"{handler!r} is not a handler. Pass a name such as 'mail:send', or a function that has @handler.")
-        self._message.arguments_json = write_json(members, "arguments")
+        self._message.arguments_json = write_json(members, "arguments", marks)
+        _mark(self._message, marks)
         if has_key_rule(self._message) and not self._message.key:
             raise ValueError("if_key_exists needs a key. Pass the job key that the rule is about.")
 
@@ -147,9 +148,11 @@ class JobRequest:
 
 def submit_request(document: Document, input: object, options: Mapping[str, object], namespace: str) -> Message:
     """Returns a request that has an idempotency key, and so is safe to repeat."""
-    request = SubmitWorkflowRequest(namespace=namespace, **fields_of_workflow(document, input))
+    marks: set[str] = set()
+    request = SubmitWorkflowRequest(namespace=namespace, **fields_of_workflow(document, input, marks))
     request.format = "json" if isinstance(document, Mapping) else ""
     _apply(request, options, SubmitOptions)
+    _mark(request, marks)
     request.key_is_custom = bool(request.idempotency_key)
     if request.key_is_custom:
         request.call_id, request.call_is_new = _new_call_id(), True
@@ -169,6 +172,12 @@ def _name_origin(request: Message) -> None:
     """Names the running job, so that a full node admits the request, and a cancellation by key reaches a job that re-enqueues itself."""
     if (job := current.get()) and job.namespace == (request.namespace or "default"):
         request.enqueued_by = job.workflow_id
+
+
+def _mark(request: Message, paths: set[str]) -> None:
+    """Adds sensitive paths to those of the caller."""
+    if paths:
+        request.headers[HEADER] = ",".join(filter(None, [request.headers.get(HEADER), *sorted(paths)]))
 
 
 def new_key() -> str:
