@@ -4,7 +4,6 @@ import asyncio
 import contextlib
 import functools
 import inspect
-import json
 import logging
 import threading
 import time
@@ -22,7 +21,7 @@ from ._errors import Cancelled, PermanentError, Snooze, TaskError
 from ._executor import Executor
 from ._handler import Handler, Target
 from ._headers import hidden_headers, visible_headers
-from ._json_reader import Mismatch
+from ._json_reader import Mismatch, read_json
 from ._json_writer import write_json
 from ._lost_data import reject_lost_data
 from ._messages import Message
@@ -73,7 +72,7 @@ class Attempt:
         self._executor = executor
         self._middleware = middleware
         self._is_stopping = is_stopping
-        self._has_sensitive_values = bool(assignment.headers.get(HEADER) or (handler and handler._sensitive))
+        self._has_sensitive_values = bool(assignment.headers.get(HEADER) or (handler and handler._sensitive_paths))
         self._lock = threading.Lock()
         self._task: asyncio.Task[Any] | None = None
         self._is_awaiting = False
@@ -226,7 +225,7 @@ class Attempt:
         if assignment.HasField("decide"):
             raise PermanentError(f"{assignment.tool} is a Python handler, and can't run as a workflow method.", code="NOT_A_METHOD")
         if assignment.checkpoint_json:
-            self._context.last_checkpoint = json.loads(assignment.checkpoint_json)
+            self._context.last_checkpoint = read_json(assignment.checkpoint_json, Any, "The checkpoint")
         is_call = assignment.task_id in _TASKS_THAT_RETRY_MISMATCHES
         try:
             arguments = self._handler._parameters.read(assignment.arguments_json, in_part=not is_call)
@@ -245,7 +244,8 @@ class Attempt:
             else:
                 if self._handler is not None:
                     reject_lost_data(result, self._handler._parameters.result_hint, "The result")
-                workflow, output = None, write_json(result, "The result")
+                # A secret has passed that check only if the return type declares it, and so the handler has marked it.
+                workflow, output = None, write_json(result, "The result", set())
                 size = len(output.encode())
         except Exception as error:
             raise _RejectedResult(_text_of(error), code="INVALID_RESULT") from None
