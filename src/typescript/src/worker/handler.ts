@@ -1,12 +1,16 @@
 import { checkOptions, count, duration, flag, isRecord, record, rule, text, texts, type Checks } from '../util/checks.js';
 import type { Duration } from '../util/duration.js';
+import type { ArgumentsCheck } from '../util/json-types.js';
 import type { ChildWorkflow } from './child-workflow.js';
 import type { JobContext } from './context.js';
 
-/** The code of a handler. Its arguments come from JSON, and aren't checked against their type at run time. */
-export type HandlerFunction<Args, Result> = (
-  args: Args, job: JobContext,
-) => Result | ChildWorkflow<Result> | PromiseLike<Result | ChildWorkflow<Result>>;
+type Run<Args, Result> = (args: Args, job: JobContext) => Result | ChildWorkflow<Result> | PromiseLike<Result | ChildWorkflow<Result>>;
+
+/**
+ * The code of a handler. Its arguments come from JSON, so the compiler rejects types that can't arrive, such as `Date`, `Map` or a class
+ * with methods. Arguments aren't checked against their type at run time.
+ */
+export type HandlerFunction<Args, Result> = Run<Args, Result> & ArgumentsCheck<Args>;
 
 /** A named function that workers can run. The same object gives `enqueue` the types of the arguments and the result. */
 export interface Handler<Args = never, Result = unknown> {
@@ -17,7 +21,7 @@ export interface Handler<Args = never, Result = unknown> {
   readonly options: Readonly<HandlerOptions>;
 
   /** The function, which a unit test can call directly. */
-  readonly run: HandlerFunction<Args, Result>;
+  readonly run: Run<Args, Result>;
 }
 
 /** The settings and limits of a handler. Limits apply to every caller, across all workers, and separately in each namespace. */

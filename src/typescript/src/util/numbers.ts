@@ -1,0 +1,84 @@
+// Decides how numbers are read from JSON and written to it. A node keeps a number's exact decimal value, but not its type or its notation.
+
+const NUMBER = /^-?(0|[1-9]\d*)(?:\.(\d+))?(?:e([+-]?\d+))?$/i;
+const INTEGER = /^-?\d+$/;
+
+// A node accepts numbers below 10 to this power, with no digit beyond this many decimal places.
+const MAGNITUDE_MAX = 308;
+
+const DECIMAL_BRAND = Symbol.for('swim-orchestrator.ExactDecimal');
+
+/** TypeScript has no declaration of this function yet. `JSON.stringify` writes its result as the text that it was given. */
+export const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => object };
+
+/** Any number that can arrive. Declare it for a C# `decimal` or a Python `Decimal`, and pass `String(value)` to a decimal library. */
+export type JsonNumber = number | bigint | ExactDecimal;
+
+/**
+ * A fraction with more digits than a `number` can hold, such as a C# `decimal` after a division. It is written back exactly. Arithmetic
+ * and comparisons throw a `TypeError`, because they would use a rounded value.
+ */
+export class ExactDecimal {
+  /** @param digits The number in JSON syntax, such as `'33.333333333333333333'`. */
+  constructor(readonly digits: string) {
+    if (typeof digits !== 'string' || !NUMBER.test(digits)) throw new TypeError("An ExactDecimal needs a string such as '19.99'.");
+  }
+
+  /** @internal An application can have several copies of this package. */
+  static [Symbol.hasInstance](value: unknown): value is ExactDecimal {
+    return typeof value === 'object' && value !== null && DECIMAL_BRAND in value;
+  }
+
+  /** @internal */
+  [DECIMAL_BRAND](): void {
+    // Only the member's presence matters.
+  }
+
+  /** Rounds the value to the nearest `number`. */
+  toNumber(): number {
+    return Number(this.digits);
+  }
+
+  /** Returns all digits. */
+  toString(): string {
+    return this.digits;
+  }
+
+  /** Makes `JSON.stringify` write all digits, as a number. */
+  toJSON(): object {
+    return rawJSON(this.digits);
+  }
+
+  /** Throws a `TypeError`. JavaScript calls this method for arithmetic and comparisons. */
+  valueOf(): never {
+    throw new TypeError('This decimal has more digits than a number can hold. Call toString() for its digits, or toNumber() to round it.');
+  }
+}
+
+/** Returns the value of a JSON number, given its text and the nearest `number`. */
+export function readNumber(text: string, nearest: number): JsonNumber {
+  const printed = String(nearest);
+  if (INTEGER.test(text)) {
+    // Both comparisons matter. The number 2 ** 60 prints as 1152921504606847000, but `BigInt` converts it to 1152921504606846976.
+    const isExact = Number.isSafeInteger(nearest) || (printed === text && BigInt(nearest) === BigInt(text));
+    return isExact ? nearest : BigInt(text);
+  }
+  if (printed === text) return nearest;
+  const [exact, rounded] = [significandOf(text), significandOf(printed)];
+  return exact?.digits === rounded?.digits && exact?.exponent === rounded?.exponent ? nearest : new ExactDecimal(text);
+}
+
+/** Returns false for NaN, the infinities, and numbers near the limits of a double. */
+export function fitsNode(text: string): boolean {
+  const number = significandOf(text);
+  return number !== undefined && number.exponent >= -MAGNITUDE_MAX && number.digits.length + number.exponent <= MAGNITUDE_MAX;
+}
+
+// Returns the magnitude as digits * 10 ** exponent, where the digits have no leading or trailing zeros.
+function significandOf(text: string): { digits: string; exponent: number } | undefined {
+  const [, whole, fraction = '', exponent = '0'] = NUMBER.exec(text) ?? [];
+  if (whole === undefined) return undefined;
+  const padded = (whole + fraction).replace(/^0+/, '');
+  const digits = padded.replace(/0+$/, '');
+  return { digits, exponent: digits === '' ? 0 : Number(exponent) - fraction.length + padded.length - digits.length };
+}
