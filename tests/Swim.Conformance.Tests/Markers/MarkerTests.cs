@@ -175,9 +175,4 @@ public sealed class MarkerTests
         // A journal is useless if it is masked, so the reader gets none of these runs.
         Assert.Equal(["GetJournal"], reader.Unanswered);
     }
-
-    private sealed class AllLanguagesFactAttribute : FactAttribute
-    {
-        public override string? Skip => Toolchains.WhyMissing(Language.TypeScript) ?? Toolchains.WhyMissing(Language.Python);
-    }
 }

@@ -31,10 +31,14 @@ internal sealed class TestProgram : IAsyncDisposable
     /// <param name="language">The program's language.</param>
     /// <param name="environment">The environment variables.</param>
     /// <param name="waitForStartup">Completes when the program's startup is over, so that the next program can start.</param>
+    /// <param name="script">The name of the TypeScript or Python file, without its extension.</param>
     public static async Task<TestProgram> StartAsync(
-        Language language, IReadOnlyDictionary<string, string> environment, Func<TestProgram, Task> waitForStartup)
+        Language language,
+        IReadOnlyDictionary<string, string> environment,
+        Func<TestProgram, Task> waitForStartup,
+        string script = "program")
     {
-        var start = await Toolchains.PrepareAsync(language);
+        var start = await Toolchains.PrepareAsync(language, script);
         start.WorkingDirectory = Repository.Root;
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
         foreach (var name in start.Environment.Keys.Where(static name => name.StartsWith("SWIM_", StringComparison.Ordinal)).ToList())

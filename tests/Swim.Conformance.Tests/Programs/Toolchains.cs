@@ -14,6 +14,12 @@ internal static class Toolchains
 
     private static readonly Lazy<bool> HasGrpcio = new(static () => Succeeds(Python, "-c", "import grpc, google.protobuf"));
 
+    private static readonly Lazy<bool> HasPydantic = new(static () => Succeeds(Python, "-c", "from pydantic import TypeAdapter"));
+
+    /// <summary>Gets the reason to skip the cases that need Pydantic 2, or null. Debian 12 has no package for it.</summary>
+    public static string? WhyPydanticIsMissing =>
+        HasPydantic.Value ? null : "Pydantic 2 is missing. Name an interpreter that has it in SWIM_TEST_PYTHON.";
+
     /// <summary>Returns the reason to skip a language's cases, or null. <c>test.sh --strict</c> looks for "apt-get install".</summary>
     public static string? WhyMissing(Language language) => language switch
     {
@@ -25,14 +31,14 @@ internal static class Toolchains
         _ => null,
     };
 
-    public static async Task<ProcessStartInfo> PrepareAsync(Language language)
+    public static async Task<ProcessStartInfo> PrepareAsync(Language language, string script)
     {
         if (language == Language.TypeScript) await TypeScriptBuild.EnsureAsync();
         return language switch
         {
             Language.CSharp => new("dotnet", [Path.Combine(AppContext.BaseDirectory, "swim-conformance.dll")]),
-            Language.TypeScript => new("node", ["tests/conformance/typescript/program.mjs"]),
-            _ => new(Python, ["tests/conformance/python/program.py"]) { Environment = { ["PYTHONPATH"] = "src/python/src" } },
+            Language.TypeScript => new("node", [$"tests/conformance/typescript/{script}.mjs"]),
+            _ => new(Python, [$"tests/conformance/python/{script}.py"]) { Environment = { ["PYTHONPATH"] = "src/python/src" } },
         };
     }
 

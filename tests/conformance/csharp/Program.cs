@@ -14,6 +14,12 @@ if (Environment.GetEnvironmentVariable("CONFORMANCE_MODE") == "client")
     return;
 }
 
+if (Environment.GetEnvironmentVariable("CONFORMANCE_MODE") == "values")
+{
+    await ValuesProgram.RunAsync(servers);
+    return;
+}
+
 var drainMs = int.Parse(Environment.GetEnvironmentVariable("CONFORMANCE_DRAIN_MS")!, CultureInfo.InvariantCulture);
 var builder = Host.CreateEmptyApplicationBuilder(null);
 builder.Logging.AddConsole(static console => console.LogToStandardErrorThreshold = LogLevel.Trace);
