@@ -27,7 +27,8 @@ public sealed class ValueCluster : IAsyncLifetime
         if (_node is not null) return _programs;
         var options = new NodeOptions { DataDirectory = _data.FullName, GrpcPort = 0, HttpPort = 0, UdpPort = 0, Tls = TlsMode.Off };
         _node = await NodeHost.StartAsync(options, NullLoggerFactory.Instance, CancellationToken.None);
-        var environment = new Dictionary<string, string> { ["CONFORMANCE_MODE"] = "values", ["SWIM_SERVER"] = $"127.0.0.1:{_node.GrpcPort}" };
+        var server = $"127.0.0.1:{_node.GrpcPort}";
+        var environment = new Dictionary<string, string> { ["CONFORMANCE_MODE"] = "values", ["SWIM_SERVER"] = server };
         foreach (var language in Enum.GetValues<Language>())
             _programs[language] = await TestProgram.StartAsync(language, environment, static _ => Task.CompletedTask, script: "values");
         return _programs;

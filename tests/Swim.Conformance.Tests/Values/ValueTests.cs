@@ -58,9 +58,10 @@ public sealed class ValueTests(ValueCluster cluster, ITestOutputHelper output) :
         var faults = new List<string>();
         foreach (var (from, to) in pairs)
         {
-            foreach (var row in Table)
+            var replies = await caller.RunAsync(new { from, to, names = Table.Select(static row => row.Name) });
+            foreach (var (index, row) in Table.Index())
             {
-                var reply = await caller.RunAsync(new { from, to, name = row.Name });
+                var reply = replies[index]!;
                 Check($"argument from {from} to {to}", row.RejectionOf(from, to)?.Argument, (string?)reply["argument"]);
                 Check($"result from {to} to {from}", row.RejectionOf(to, from)?.Result, (string?)reply["result"]);
 

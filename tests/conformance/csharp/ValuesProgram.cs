@@ -25,13 +25,14 @@ internal static class ValuesProgram
         while (Console.ReadLine() is { } line)
         {
             var command = JsonNode.Parse(line)!;
-            Console.WriteLine(await ReplyAsync(client, (string)command["to"]!, (string)command["name"]!));
+            var replies = command["names"]!.AsArray().Select(name => ReplyAsync(client, (string)command["to"]!, (string)name!));
+            Console.WriteLine(new JsonArray(await Task.WhenAll(replies)).ToJsonString());
         }
 
         await host.StopAsync();
     }
 
-    private static Task<string> ReplyAsync(SwimClient client, string pool, string name)
+    private static Task<JsonNode> ReplyAsync(SwimClient client, string pool, string name)
     {
         var sample = Values.SampleOf(name);
         return pool switch
@@ -43,12 +44,13 @@ internal static class ValuesProgram
         };
     }
 
-    private static async Task<string> CallAsync<T>(SwimClient client, Expression<Func<T, string>> take, Expression<Func<T, Values>> give) =>
+    private static async Task<JsonNode> CallAsync<T>(
+        SwimClient client, Expression<Func<T, string>> take, Expression<Func<T, Values>> give) =>
         new JsonObject
         {
             ["argument"] = await OutcomeOfAsync(client, take, static verdict => verdict),
             ["result"] = await OutcomeOfAsync(client, give, static values => values.CompareWithSample()),
-        }.ToJsonString();
+        };
 
     private static async Task<string?> OutcomeOfAsync<T, TResult>(
         SwimClient client, Expression<Func<T, TResult>> call, Func<TResult, string> compare)

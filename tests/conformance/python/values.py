@@ -6,9 +6,11 @@ import math
 import sys
 import threading
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from datetime import date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from enum import Enum, auto
+from functools import partial
 from typing import Any, Literal
 from uuid import UUID
 
@@ -117,9 +119,11 @@ def reply_to(swim: Swim, records: Records, pool: str, name: str) -> dict[str, st
 
 
 def answer_commands(swim: Swim) -> None:
-    for line in sys.stdin:
-        command = json.loads(line)
-        print(json.dumps(reply_to(swim, served[command["from"]], command["to"], command["name"])), flush=True)
+    with ThreadPoolExecutor(16) as threads:
+        for line in sys.stdin:
+            command = json.loads(line)
+            replies = threads.map(partial(reply_to, swim, served[command["from"]], command["to"]), command["names"])
+            print(json.dumps(list(replies)), flush=True)
 
 
 served = {"python": Records(define_dataclass)}

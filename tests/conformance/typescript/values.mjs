@@ -38,6 +38,7 @@ const conversions = {
   nan: Number,
   binary: (text) => Buffer.from(text, 'base64'),
   instant: (text) => new Date(text),
+  urgency: (name) => (name === 'NORMAL' ? 'Normal' : name), // The name has the sender's spelling.
 };
 
 const sampleOf = (name) => ({ name, [name]: samples[name] });
@@ -59,8 +60,11 @@ function outcomeOf(pool, task, args, compare) {
 
 const worker = await swim.worker(Object.values(own)).start();
 for await (const line of createInterface({ input: process.stdin })) {
-  const { to, name } = JSON.parse(line);
-  const argument = await outcomeOf(to, 'take', sampleOf(name), (verdict) => verdict);
-  console.log(JSON.stringify({ argument, result: await outcomeOf(to, 'give', { name }, compareWithSample) }));
+  const { to, names } = JSON.parse(line);
+  const replies = names.map(async (name) => ({
+    argument: await outcomeOf(to, 'take', sampleOf(name), (verdict) => verdict),
+    result: await outcomeOf(to, 'give', { name }, compareWithSample),
+  }));
+  console.log(JSON.stringify(await Promise.all(replies)));
 }
 await worker.stop();
