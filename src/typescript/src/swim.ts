@@ -12,6 +12,7 @@ import { readSettings, type Settings, type SwimOptions } from './settings.js';
 import { Failover } from './transport/failover.js';
 import { rejectionOf } from './transport/failure.js';
 import { checkOptions, isRecord, rule, text } from './util/checks.js';
+import type { Received } from './util/json-types.js';
 import { toJson } from './util/json.js';
 import type { Handler } from './worker/handler.js';
 import type { WorkerOptions } from './worker/options.js';
@@ -54,10 +55,10 @@ export class Swim {
   enqueue<Args, Result>(
     handler: Handler<Args, Result>,
     ...rest: undefined extends Args ? [args?: NoInfer<Args>, options?: EnqueueOptions] : [args: NoInfer<Args>, options?: EnqueueOptions]
-  ): Promise<Job<Result>>;
+  ): Promise<Job<Received<Result>>>;
 
   /** Stores a job for a handler in any language, by its name. To start a workflow method, use the name `workflows:NAME`. */
-  enqueue<Result = unknown>(handler: string, args?: unknown, options?: EnqueueOptions): Promise<Job<Result>>;
+  enqueue<Result = unknown>(handler: string, args?: unknown, options?: EnqueueOptions): Promise<Job<Received<Result>>>;
 
   async enqueue(handler: Handler | string, args?: unknown, options: EnqueueOptions = {}): Promise<Job> {
     const request = jobRequest(handler, args, options, this.#settings.namespace);
@@ -71,22 +72,22 @@ export class Swim {
    */
   async enqueueMany<Args = unknown, Result = unknown>(
     jobs: readonly JobRequest<Args, Result>[], options: CallOptions = {},
-  ): Promise<Job<Result>[]> {
+  ): Promise<Job<Received<Result>>[]> {
     checkJobs(jobs, 'The first argument of enqueueMany');
     checkOptions('enqueueMany', options, CALL);
     const entries = jobs.map((job): BatchEntry => {
-      checkOptions('A job of enqueueMany', job, JOB_REQUEST);
+      checkOptions<object>('A job of enqueueMany', job, JOB_REQUEST);
       return { request: jobRequest(job.handler, job.args, job.options ?? {}, this.#namespaceOf(options)) };
     });
     await sendBatch(this.#failover, entries, options.signal);
     const results = entries.map(({ request, outcome = new SwimError('INTERNAL', 'The job was not sent.') }) =>
-      outcome instanceof SwimError ? outcome : this.#jobOf<Result>(outcome, request.namespace, !request.keyIsGenerated));
+      outcome instanceof SwimError ? outcome : this.#jobOf<Received<Result>>(outcome, request.namespace, !request.keyIsGenerated));
     if (results.every((result) => result instanceof Job)) return results;
     throw new BatchError(results);
   }
 
   /** Stores a workflow. The document is YAML or JSON text, or an object with the same fields. */
-  async submit<Result = unknown>(document: string | object, options: SubmitOptions = {}): Promise<Job<Result>> {
+  async submit<Result = unknown>(document: string | object, options: SubmitOptions = {}): Promise<Job<Received<Result>>> {
     const request = workflowRequest(document, options, this.#settings.namespace);
     const send = () => this.#failover.call((workflows, call) => workflows.submitWorkflow(request, call), options.signal);
     return this.#jobOf(await sendInOrder(request, send), request.namespace, options.key !== undefined);
@@ -98,10 +99,10 @@ export class Swim {
    *
    * It rejects with a `JobFailedError` if the work fails or is cancelled, and with a {@link SwimError} after 15 seconds without a node.
    */
-  async result<Result = unknown>(id: string, options: CallOptions = {}): Promise<Result> {
+  async result<Result = unknown>(id: string, options: CallOptions = {}): Promise<Received<Result>> {
     text(id, 'The ID');
     checkOptions('result', options, CALL);
-    return await this.#results.waitFor(id, this.#namespaceOf(options), options.signal) as Result;
+    return await this.#results.waitFor(id, this.#namespaceOf(options), options.signal) as Received<Result>;
   }
 
   /** Sends a signal to a workflow, and returns when the signal is stored. A run that has continued passes it on to its newest run. */

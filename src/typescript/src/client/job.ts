@@ -32,9 +32,15 @@ export class Job<Result = unknown> {
     this.warnings = response.warnings;
   }
 
+  /** Returns the job's data, so that a handler can return the job. */
+  toJSON(): Pick<Job, 'id' | 'namespace' | 'existing' | 'keyUnconfirmed' | 'warnings'> {
+    const { id, namespace, existing, keyUnconfirmed, warnings } = this;
+    return { id, namespace, existing, keyUnconfirmed, warnings };
+  }
+
   /** Waits for the result. See {@link Swim.result}. */
   result(options?: Omit<CallOptions, 'namespace'>): Promise<Result> {
-    return this.#swim.result<Result>(this.id, { ...options, namespace: this.namespace });
+    return this.#swim.result(this.id, { ...options, namespace: this.namespace }) as Promise<Result>;
   }
 
   /** Sends a signal. See {@link Swim.signal}. */

@@ -87,7 +87,7 @@ export interface EnqueueOptions extends StartOptions {
 }
 
 /** One job for `enqueueMany`. */
-export interface JobRequest<Args = unknown, Result = unknown> {
+export type JobRequest<Args = unknown, Result = unknown> = (undefined extends Args ? unknown : { args: unknown }) & {
   /** The handler, or its name. */
   handler: Handler<Args, Result> | string;
 
@@ -96,7 +96,7 @@ export interface JobRequest<Args = unknown, Result = unknown> {
 
   /** The job's options. */
   options?: Omit<EnqueueOptions, 'signal'> | undefined;
-}
+};
 
 /** The options of a workflow. */
 export interface SubmitOptions extends StartOptions {

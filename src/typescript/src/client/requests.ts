@@ -34,7 +34,7 @@ export function jobRequest(handler: Handler | string, args: unknown, options: En
     ...common,
     headers: withSensitive(common.headers, declared.sensitive ?? []),
     handler: nameOf(handler),
-    argumentsJson: toArgumentsJson(args),
+    argumentsJson: toArgumentsJson(args, typeof handler !== 'string'),
     aliases: [...(declared.aliases ?? [])],
     consistency: options.consistency ?? (declared.needsMajority ? 'majority' : undefined),
     key: options.key ?? newKey(),

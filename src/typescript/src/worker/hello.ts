@@ -5,7 +5,6 @@ import {
 } from '../generated/swim/v1/workers_pb.js';
 import { checkOptions, count, duration, flag, record, rule, texts, type Checks } from '../util/checks.js';
 import { toInt64 } from '../util/duration.js';
-import { toJson } from '../util/json.js';
 import { UNMARKED_RESULT } from '../util/sensitive.js';
 import { isHandler, type Handler } from './handler.js';
 import type { PoolOptions, WorkerOptions } from './options.js';
@@ -64,7 +63,7 @@ function taskOf(name: string, { options }: Handler, aliasOf: string): WorkerTask
     attempts: options.attempts,
     timeoutMs: toInt64(options.timeout),
     heartbeatTimeoutMs: toInt64(options.heartbeatTimeout),
-    inputSchemaJson: options.inputSchema && toJson(options.inputSchema),
+    inputSchemaJson: options.inputSchema && JSON.stringify(options.inputSchema),
     sensitive: sensitive.length === 0 || sensitiveResult ? [...sensitive] : [...sensitive, UNMARKED_RESULT],
     limits: {
       enforce: true,
