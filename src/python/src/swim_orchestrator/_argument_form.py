@@ -18,6 +18,7 @@ from uuid import UUID
 
 from ._hints import Member, alternatives_of, fields_of, unwrap
 from ._json_writer import write_json
+from ._models import keeps_unknown_members
 from ._parameters import Parameters
 
 _WHOLE_VALUE = "swim-value"
@@ -52,7 +53,7 @@ def describe_arguments(parameters: Parameters, sources: Collection[str]) -> str:
     used = filter(is_used, members)
     form = {"members": [_member(one, one.hint, functools.partial(getattr, declared[one.name], "default"), ()) for one in used]}
     if parameters._rest:
-        form["others"] = _form_of(parameters._rest.annotation, ())
+        form["others"] = _form_of(parameters._rest_hint, ())
     if len(members) == 1 and not parameters._rest:
         form["members"][0]["names"].append(_WHOLE_VALUE)
     else:
@@ -76,7 +77,7 @@ def _form_of(hint: Any, outer: Sequence[Any], is_used: Callable[[Member], bool] 
         return {"spellings": values | {str(value): value for value in values.values()}}
     if (fields := fields_of(hint)) is not None:
         form: _Form = {"members": [_field(kind, field, outer) for field in fields if is_used(field)]}
-        return form | {"others": {}} if getattr(kind, "model_config", {}).get("extra") == "allow" else form
+        return form | {"others": {}} if keeps_unknown_members(kind) else form
     for scalar, name in _TYPES.items():
         if issubclass(kind, scalar):
             return {"type": name} if name else {}

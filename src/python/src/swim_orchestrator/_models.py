@@ -36,6 +36,10 @@ def content_of_secret(hint: Any) -> Any:
     return Any
 
 
+def keeps_unknown_members(kind: Any) -> bool:
+    return is_model(kind) and kind.model_config.get("extra") == "allow"
+
+
 def has_model_serializer(model: Any) -> bool:
     return bool(model.__pydantic_decorators__.model_serializers)
 
