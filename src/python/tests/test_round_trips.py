@@ -23,7 +23,7 @@ from swim_orchestrator._requests import submit_request
 try:
     import pydantic
     from pydantic import RootModel
-    from typing_extensions import TypedDict  # noqa: F811
+    from typing_extensions import TypedDict
 except ImportError:
     RootModel = None
 

@@ -26,7 +26,7 @@ _HINTS_MAX = 1_000
 _UNION: Any = typing.Union
 
 # Pydantic's classes that only constrain another type.
-_CONSTRAINED = {
+_CONSTRAINED: dict[str, type] = {
     **dict.fromkeys(["AwareDatetime", "NaiveDatetime", "PastDatetime", "FutureDatetime"], datetime),
     **dict.fromkeys(["PastDate", "FutureDate"], date),
 }

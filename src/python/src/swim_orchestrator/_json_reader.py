@@ -144,7 +144,7 @@ def _convert(value: Any, hint: Any, path: str) -> Any:
     if _models.is_secret(kind):
         if value == _models.HIDDEN_SECRET:
             raise _Ambiguous(f"{path} holds the asterisks that Pydantic shows for a secret, instead of the secret")
-        return kind(convert(value, _models.content_of_secret(hint), path))
+        return typing.cast(Any, kind)(convert(value, _models.content_of_secret(hint), path))
     if issubclass(kind, abc.Mapping):
         key_hint, item_hint = (*parameters, Any, Any)[:2]
         items = {convert(key, key_hint, f"a key of {path}"): convert(item, item_hint, f"{path}[{key!r}]")

@@ -24,7 +24,7 @@ _MAGNITUDE_MAX = 308
 
 _MARKABLE_NAME = re.compile(r"[A-Za-z_][\w-]{0,63}", re.ASCII)
 
-_quote = json.encoder.encode_basestring
+_quote = json.JSONEncoder(ensure_ascii=False).encode
 
 # For each secret that has been written, the name of the nearest member around it, or "" until that is known.
 _secrets: ContextVar[list[str] | None] = ContextVar("secrets", default=None)
@@ -80,7 +80,7 @@ def members_of(value: Any) -> Mapping[Any, object] | None:
 
 
 def _content_of_model(model: Any) -> object:
-    kind = type(model)
+    kind: Any = type(model)
     if _models.has_model_serializer(kind):
         return _dump(model)
     fields = model_fields_of(kind)

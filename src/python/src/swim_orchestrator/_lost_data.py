@@ -157,7 +157,8 @@ def _is_equal(sent: Any, received: Any) -> bool:
     if _is_nan(sent) or _is_nan(received):
         return _is_nan(sent) and _is_nan(received)
     # A class that only Pydantic converts might not define equality.
-    if type(sent) is type(received) and type(sent).__eq__ is object.__eq__ and hasattr(sent, "__dict__"):
+    kind: Any = type(sent)
+    if kind is type(received) and kind.__eq__ is object.__eq__ and hasattr(sent, "__dict__"):
         return bool(vars(sent) == vars(received))
     return bool(sent == received)
 
