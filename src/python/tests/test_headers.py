@@ -1,6 +1,8 @@
 """Work that a handler submits inherits the headers, the labels and the trace of the running job."""
 
+import contextvars
 import importlib.util
+import json
 import unittest
 from typing import Any
 
@@ -28,6 +30,23 @@ class HeaderTests(AttemptCase):
         self.start(enqueue, fields={"headers": inherited | others})
         self.outcome()
         self.assertEqual([inherited | {"user": "ada"}] * 2, seen)
+
+    def test_inheritance_ends_with_the_attempt(self) -> None:
+        copies: list[contextvars.Context] = []
+        fields = {"headers": {"tenant": "acme"}, "namespace": "default", "workflow_id": "w"}
+        self.start(lambda job: copies.append(contextvars.copy_context()), fields=fields)
+        self.outcome()
+        request = copies[0].run(JobRequest("a:b")._finalize, "")
+        self.assertEqual(({}, ""), (dict(request.headers), request.enqueued_by))
+
+    def test_a_failure_handler_marks_what_it_enqueues(self) -> None:
+        def enqueue(job: Context, **failure: object) -> dict[str, str]:
+            return dict(JobRequest("a:b")._finalize("").headers)
+
+        report = {"attempts": 1, "code": "E", "id": "w", "key": None, "message": "", "name": "a:c"}
+        for arguments, expected in [(report, {"swim-from-report": "1"}), ({"failure": report}, {})]:
+            self.start(enqueue, "swim-job", {"arguments_json": json.dumps(arguments)})
+            self.assertEqual(expected, json.loads(self.outcome().output_json))
 
     def test_the_trace_passes_on(self) -> None:
         self.assertEqual([], trace_metadata())

@@ -91,7 +91,7 @@ class Attempt:
             headers=MappingProxyType(visible_headers(assignment.headers)),
             traceparent=assignment.traceparent,
             tracestate=assignment.tracestate,
-            _hidden_headers=hidden_headers(assignment.headers),
+            _hidden_headers=hidden_headers(assignment),
             _outbox=outbox,
         )
 
@@ -144,6 +144,7 @@ class Attempt:
         except Exception:
             _log.exception("Logging or tracing failed for %s.", self._context.handler)
         finally:
+            self._context._has_finished = True
             self._send_outcome()
 
     def _run(self) -> None:

@@ -71,6 +71,7 @@ class Context:
     last_checkpoint: Any = field(default=None, repr=False)
     cancel_reason: _CancelReason = _CancelReason()
     _has_seen_cancellation: bool = field(default=False, init=False, repr=False)
+    _has_finished: bool = field(default=False, init=False, repr=False)
     _hidden_headers: Mapping[str, str] = field(default_factory=dict, repr=False)
     _outbox: Outbox = field(default_factory=Recorder, repr=False)
     _woken: threading.Event = field(default_factory=threading.Event, init=False, repr=False)

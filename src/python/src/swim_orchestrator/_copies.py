@@ -11,6 +11,12 @@ shared: dict[str, Any] = vars(sys).setdefault("_swim_orchestrator", {})
 current: contextvars.ContextVar[Any] = shared.setdefault("current", contextvars.ContextVar("swim_orchestrator.current", default=None))
 
 
+def running_job() -> Any:
+    """Returns the current Context until its attempt has finished. A task that outlives its handler must not keep that job's tenant."""
+    job = current.get()
+    return None if job is None or job._has_finished else job
+
+
 def register(*classes: type) -> None:
     """Lets other copies recognize the instances of these classes."""
     for kind in classes:

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any, Literal, TypedDict, Unpack
 
-from ._copies import current, reject_other_copy
+from ._copies import running_job, reject_other_copy
 from ._documents import Document, fields_of_workflow
 from ._durations import Duration, to_milliseconds
 from ._handler import Call, Handler, Target
@@ -167,7 +167,7 @@ def submit_request(document: Document, input: object, options: Mapping[str, Any]
 
 def _name_origin(request: Message) -> None:
     """Names the running job, so that a full node admits the request, and a cancellation by key reaches a job that re-enqueues itself."""
-    if (job := current.get()) and job.namespace == (request.namespace or "default"):
+    if (job := running_job()) and job.namespace == (request.namespace or "default"):
         request.enqueued_by = job.workflow_id
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ._context import Context
-from ._copies import current
+from ._copies import running_job
 
 try:
     _trace: Any = importlib.import_module("opentelemetry.trace")
@@ -25,7 +25,7 @@ def trace_metadata() -> list[tuple[str, str]]:
     headers: dict[str, str] = {}
     if _trace:
         _propagator.inject(headers)
-    if not headers and (job := current.get()):
+    if not headers and (job := running_job()):
         headers = _headers_of(job)
     # gRPC would reject the whole call for any other character.
     return [(name, value) for name, value in headers.items() if value and value.isascii() and value.isprintable()]
