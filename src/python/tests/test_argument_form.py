@@ -1,6 +1,7 @@
 """Tests what a worker tells its node about the arguments that limits depend on."""
 
 import enum
+import importlib.util
 import json
 import unittest
 import uuid
@@ -47,6 +48,22 @@ class ArgumentFormTests(unittest.TestCase):
         self.assertEqual({"names": ["tier"], "default": "gold+", "spellings": {"GOLD_PLUS": "gold+", "gold+": "gold+"}}, tier)
         self.assertEqual({"names": ["tags"], "default": [], "type": "set", "items": {"type": "number"}}, tags)
         self.assertEqual({"names": ["nonce"], "type": "uuid"}, nonce)
+
+    @unittest.skipUnless(importlib.util.find_spec("pydantic_core"), "needs Pydantic 2")
+    def test_the_fields_of_a_model_are_described_as_they_are_read(self):
+        import pydantic
+
+        class Sync(pydantic.BaseModel):
+            region: str = pydantic.Field("eu", serialization_alias="zone")
+            tenant: pydantic.RootModel[int]
+            pin: pydantic.Secret[int]
+
+        def run(job: Context, sync: Sync) -> None: ...
+
+        self.assertEqual(
+            [{"names": ["zone", "region"], "default": "eu"}, *({"names": [name], "type": "number"} for name in ["tenant", "pin"])],
+            form_of(run, "*")["members"],
+        )
 
     def test_a_header_needs_no_description(self):
         self.assertIsNone(form_of(sync, "header:tenant"))

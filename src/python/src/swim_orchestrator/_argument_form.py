@@ -16,9 +16,9 @@ from enum import Enum
 from typing import Any
 from uuid import UUID
 
-from ._hints import Member, alternatives_of, fields_of, unwrap
+from ._hints import Member, alternatives_of, fields_of, model_fields_of, unwrap
 from ._json_writer import write_json
-from ._models import keeps_unknown_members
+from ._models import content_of_secret, is_model, is_root_model, is_secret, keeps_unknown_members
 from ._parameters import Parameters
 
 _WHOLE_VALUE = "swim-value"
@@ -72,6 +72,10 @@ def _form_of(hint: Any, outer: Sequence[Any], is_used: Callable[[Member], bool] 
         kind = type(arguments[0])
     if not isinstance(kind, type):
         return {}
+    if is_root_model(kind):
+        return _form_of(model_fields_of(hint)[0].hint, outer)
+    if is_secret(kind):
+        return _form_of(content_of_secret(hint), outer)
     if issubclass(kind, Enum):
         values = {name: member.value for name, member in kind.__members__.items()}
         return {"spellings": values | {str(value): value for value in values.values()}}
@@ -90,13 +94,14 @@ def _form_of(hint: Any, outer: Sequence[Any], is_used: Callable[[Member], bool] 
 
 
 def _field(kind: Any, member: Member, outer: Sequence[Any]) -> _Form:
-    for name, info in getattr(kind, "model_fields", {}).items():
-        if member.name in (name, info.alias, info.validation_alias):
-            return _member(member, info.annotation, functools.partial(info.get_default, call_default_factory=True), outer)
-    if dataclasses.is_dataclass(kind):
-        for field in dataclasses.fields(kind):
-            if field.name == member.name and field.default_factory is not dataclasses.MISSING:
-                return _member(member, member.hint, field.default_factory, outer)
+    if is_model(kind):
+        default = functools.partial(kind.model_fields[member.attribute].get_default, call_default_factory=True)
+        return _member(member, member.hint, default, outer)
+    for field in dataclasses.fields(kind) if dataclasses.is_dataclass(kind) else ():
+        if field.name == member.name and field.default_factory is not dataclasses.MISSING:
+            return _member(member, member.hint, field.default_factory, outer)
+        if field.name == member.name and not field.init:
+            return _member(member, member.hint, functools.partial(getattr, field, "default"), outer)
     return _member(member, member.hint, lambda: inspect.signature(kind).parameters[member.name].default, outer)
 
 
