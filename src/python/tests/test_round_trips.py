@@ -79,6 +79,18 @@ class Prices(Page[Decimal]):
     seen: int = dataclasses.field(default=0, init=False)
 
 
+@dataclasses.dataclass
+class Negation:
+    operand: "Negation | Square | None"
+    kind: Literal["negation"] = "negation"
+
+
+@dataclasses.dataclass
+class Square:
+    operand: "Negation | Square | None"
+    kind: Literal["square"] = "square"
+
+
 class Seasonal(tzinfo):
     """Behaves like ZoneInfo("Europe/Paris"), without the need for a time zone database."""
 
@@ -288,6 +300,12 @@ class OtherValueTests(unittest.TestCase):
         with self.assertRaisesRegex(TypeError, r"value\.cents would arrive with another value"):
             send(Gross, Gross(1))
         self.assertEqual(Gross(1), send(Gross, {"cents": 1}))
+
+    def test_a_deep_tree_of_tagged_records_is_read_in_linear_time(self) -> None:
+        tree = None
+        for _ in range(20):
+            tree = Negation(Square(tree))
+        self.assertEqual(tree, send(Negation, tree))
 
     def test_a_checkpoint_must_be_plain_json(self) -> None:
         job = Context()

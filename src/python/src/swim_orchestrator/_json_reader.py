@@ -174,6 +174,8 @@ def _convert_union(value: Any, alternatives: tuple[Any, ...], hint: Any, path: s
         return convert(value, candidates[0], path)
     readings = []
     for candidate in candidates:
+        if isinstance(value, dict) and _is_other_record(value, unwrap(candidate)):
+            continue
         try:
             readings.append((*_try(value, candidate, path), candidate))
         except _Ambiguous:
@@ -192,6 +194,25 @@ def _convert_union(value: Any, alternatives: tuple[Any, ...], hint: Any, path: s
             )
     _note(*misfits)
     return best
+
+
+def _is_other_record(values: dict[str, Any], hint: Any) -> bool:
+    """Rules out a record by its tag or a missing field. Converting its other fields first would take exponential time in a tree."""
+    fields, is_model = fields_of(hint), _models.is_model(hint)
+    if not fields or (is_model and (_models.validates_input(hint) or _models.has_model_serializer(hint))):
+        return False
+    for field in fields:
+        if (key := field.key_in(values)) is None:
+            if field.is_required:
+                return True
+        elif typing.get_origin(tag := unwrap(field.hint)) is typing.Literal:
+            if field.is_custom or (is_model and _models.validates_field_input(hint, field.attribute)):
+                continue
+            try:
+                _convert_literal(values[key], typing.get_args(tag))
+            except ValueError:
+                return True
+    return False
 
 
 def _try(value: Any, hint: Any, path: str) -> tuple[Any, list[str]]:
