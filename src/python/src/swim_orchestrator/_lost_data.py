@@ -4,7 +4,7 @@ import dataclasses
 import math
 import typing
 from collections import deque
-from collections.abc import Mapping, Set, ValuesView
+from collections.abc import KeysView, Mapping, Set, ValuesView
 from decimal import Decimal
 from typing import Any
 
@@ -13,7 +13,7 @@ from ._hints import alternatives_of, fields_of
 from ._json_reader import Mismatch, read_json
 from ._json_writer import well_formed, write_json
 
-_SEQUENCES = (list, tuple, deque, range, ValuesView)
+_SEQUENCES = (list, tuple, deque, range, KeysView, ValuesView)
 _EXACT = frozenset([str, bool, type(None)])
 
 
@@ -43,6 +43,14 @@ def reject_lost_data(value: object, hint: Any, path: str, may_have_more: bool = 
         raise TypeError(f"{str(error).rstrip('.')}.") from None
     except _Changed as error:
         raise TypeError(f"{path}{error.path} {error}") from None
+
+
+def is_plain_json(value: object) -> bool:
+    """Returns True if a receiver without a type hint certainly gets an equal value."""
+    try:
+        return _is_plain(value, Any)
+    except RecursionError:
+        return False
 
 
 def _is_plain(value: Any, hint: Any) -> bool:
