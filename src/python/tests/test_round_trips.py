@@ -23,7 +23,7 @@ from swim_orchestrator._requests import submit_request
 try:
     import pydantic
     from pydantic import RootModel
-    from typing_extensions import TypedDict  # noqa: F811
+    from typing_extensions import TypedDict
 except ImportError:
     RootModel = None
 
@@ -77,6 +77,18 @@ class Page(Generic[T]):
 @dataclasses.dataclass
 class Prices(Page[Decimal]):
     seen: int = dataclasses.field(default=0, init=False)
+
+
+@dataclasses.dataclass
+class Negation:
+    operand: "Negation | Square | None"
+    kind: Literal["negation"] = "negation"
+
+
+@dataclasses.dataclass
+class Square:
+    operand: "Negation | Square | None"
+    kind: Literal["square"] = "square"
 
 
 class Seasonal(tzinfo):
@@ -288,6 +300,12 @@ class OtherValueTests(unittest.TestCase):
         with self.assertRaisesRegex(TypeError, r"value\.cents would arrive with another value"):
             send(Gross, Gross(1))
         self.assertEqual(Gross(1), send(Gross, {"cents": 1}))
+
+    def test_a_deep_tree_of_tagged_records_is_read_in_linear_time(self) -> None:
+        tree = None
+        for _ in range(20):
+            tree = Negation(Square(tree))
+        self.assertEqual(tree, send(Negation, tree))
 
     def test_a_checkpoint_must_be_plain_json(self) -> None:
         job = Context()
