@@ -51,6 +51,23 @@ test('a call outlasts an outage, and repeats a trigger or retry with the same ID
   for (const requests of [triggers, retries]) assert.match([...new Set(requests.map(({ requestId }) => requestId))].join(), /^\w{32}$/);
 });
 
+test('calls that are backing off do not delay other calls', async (context) => {
+  let isFull = true;
+  const { swim } = await start(context, {
+    enqueueJob: () => {
+      if (isFull) throw rejection(Code.ResourceExhausted, 'QUEUE_FULL', true);
+      return { workflowId: ID };
+    },
+    cancelWorkflow: () => {
+      isFull = false;
+      return { state: WorkflowState.CANCELLED };
+    },
+  });
+  const jobs = Promise.all(Array.from({ length: 70 }, () => swim.enqueue('a:b')));
+  assert.equal(await swim.cancel(ID), true);
+  assert.equal((await jobs).length, 70);
+});
+
 test('an error that is permanent is not retried', async (context) => {
   let calls = 0;
   const { swim } = await start(context, {

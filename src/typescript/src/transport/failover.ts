@@ -28,7 +28,10 @@ export function retryDelay(failures: number, error: SwimError): number {
 export class Failover {
   readonly timeoutMs: number;
   readonly #endpoints: readonly Endpoint[];
-  readonly #calls = new Semaphore(CALLS_MAX);
+
+  // A call has no permit while it backs off. Repeated calls have their own permits, so they neither delay new calls nor wait for a burst.
+  readonly #firstRounds = new Semaphore(CALLS_MAX);
+  readonly #laterRounds = new Semaphore(CALLS_MAX);
   #preferred = 0;
 
   // The error of the last call that has used up its time, unless a call has succeeded since.
@@ -41,47 +44,41 @@ export class Failover {
 
   /** Makes a call that a node answers immediately. */
   call<T>(call: Call<T>, signal: AbortSignal | undefined): Promise<T> {
-    const deadline = performance.now() + this.timeoutMs;
-    return this.#calls.run(() => {
-      // The wait for a turn counts only during an outage. A burst of calls doesn't time out, and doesn't outlast the time limit either.
-      if (!this.#outage) return this.poll(call, 0, signal);
-      return deadline - performance.now() < Math.min(LAST_TRY_MS, this.timeoutMs / 2)
-        ? Promise.reject(this.#outage)
-        : this.#send(call, 0, deadline, signal);
-    }, signal);
+    const calledAt = performance.now();
+    let startedAt = calledAt;
+
+    // The wait for the first turn counts only during an outage. A burst of calls doesn't time out, and doesn't outlast the limit either.
+    const remaining = () => (this.#outage ? calledAt : startedAt) + this.timeoutMs - performance.now();
+    const failures = new Map<Endpoint, Failure>();
+    const tryNodes = () => this.#tryNodes(call, 0, remaining, failures, signal);
+    const first = () => {
+      startedAt = performance.now();
+      return this.#outage && remaining() < Math.min(LAST_TRY_MS, this.timeoutMs / 2) ? Promise.reject(this.#outage) : tryNodes();
+    };
+    const later = () => (remaining() < LAST_TRY_MS / 2 ? Promise.resolve(undefined) : tryNodes());
+    const round = () => (failures.size === 0 ? this.#firstRounds.run(first, signal) : this.#laterRounds.run(later, signal));
+    return this.#repeat(round, remaining, failures, signal);
   }
 
   /** Makes a call that asks the node to wait for up to `waitMs`. The caller must limit how many of these run at the same time. */
   poll<T>(call: Call<T>, waitMs: number, signal: AbortSignal | undefined): Promise<T> {
-    return this.#send(call, waitMs, performance.now() + this.timeoutMs + waitMs, signal);
+    const deadline = performance.now() + this.timeoutMs + waitMs;
+    const remaining = () => deadline - performance.now();
+    const failures = new Map<Endpoint, Failure>();
+    return this.#repeat(() => this.#tryNodes(call, waitMs, remaining, failures, signal), remaining, failures, signal);
   }
 
   close(): void {
     for (const endpoint of this.#endpoints) endpoint.close();
   }
 
-  async #send<T>(call: Call<T>, waitMs: number, deadline: number, signal: AbortSignal | undefined): Promise<T> {
-    const remaining = () => deadline - performance.now();
-    const failures = new Map<Endpoint, Failure>();
+  async #repeat<T>(
+    runRound: () => Promise<{ response: T } | undefined>, remaining: () => number, failures: ReadonlyMap<Endpoint, Failure>,
+    signal: AbortSignal | undefined,
+  ): Promise<T> {
     for (let round = 1; ; round++) {
-      const order = [...this.#endpoints.slice(this.#preferred), ...this.#endpoints.slice(0, this.#preferred)];
-      for (const endpoint of order) {
-        signal?.throwIfAborted();
-        if (failures.size > 0 && remaining() <= 0) break;
-        const earlier = failures.get(endpoint);
-        try {
-          const response = await endpoint.call(call, Math.min(FIRST_TRY_MS * 2 ** (earlier?.timeouts ?? 0) + waitMs, remaining()), signal);
-          this.#preferred = this.#endpoints.indexOf(endpoint);
-          this.#outage = undefined;
-          return response;
-        } catch (error) {
-          signal?.throwIfAborted();
-          if (!(error instanceof SwimError) || !isNodeSpecific(error)) throw error;
-          failures.set(endpoint, failureAfter(earlier, error));
-          if (this.#endpoints[this.#preferred] === endpoint) this.#preferred = (this.#preferred + 1) % this.#endpoints.length;
-        }
-      }
-
+      const success = await runRound();
+      if (success) return success.response;
       const errors = [...failures.values()].map(({ error }) => error);
       const failure = this.#summarize(errors);
       if (!errors.some(isTransient)) throw failure;
@@ -89,6 +86,30 @@ export class Failover {
       if (spare <= retryAfterMs(failure)) throw this.#outage = failure;
       await sleep(Math.min(retryDelay(round, failure), spare), signal);
     }
+  }
+
+  /** Runs one round. Returns undefined if no node has succeeded, and records why in `failures`. */
+  async #tryNodes<T>(
+    call: Call<T>, waitMs: number, remaining: () => number, failures: Map<Endpoint, Failure>, signal: AbortSignal | undefined,
+  ): Promise<{ response: T } | undefined> {
+    const order = [...this.#endpoints.slice(this.#preferred), ...this.#endpoints.slice(0, this.#preferred)];
+    for (const endpoint of order) {
+      signal?.throwIfAborted();
+      if (failures.size > 0 && remaining() <= 0) break;
+      const earlier = failures.get(endpoint);
+      try {
+        const response = await endpoint.call(call, Math.min(FIRST_TRY_MS * 2 ** (earlier?.timeouts ?? 0) + waitMs, remaining()), signal);
+        this.#preferred = this.#endpoints.indexOf(endpoint);
+        this.#outage = undefined;
+        return { response };
+      } catch (error) {
+        signal?.throwIfAborted();
+        if (!(error instanceof SwimError) || !isNodeSpecific(error)) throw error;
+        failures.set(endpoint, failureAfter(earlier, error));
+        if (this.#endpoints[this.#preferred] === endpoint) this.#preferred = (this.#preferred + 1) % this.#endpoints.length;
+      }
+    }
+    return undefined;
   }
 
   #summarize(errors: readonly SwimError[]): SwimError {
