@@ -121,7 +121,7 @@ export class Swim {
    * Returns the job or workflow that has a key, or null if a majority of the key's owners confirm that there is none. If too few of them
    * respond, it rejects. For a reusable key, this is the newest unfinished one. It doesn't find a job that was enqueued with `after`.
    */
-  async find<Result = unknown>(key: string, options: CallOptions = {}): Promise<Job<Result> | null> {
+  async find<Result = unknown>(key: string, options: CallOptions = {}): Promise<Job<Received<Result>> | null> {
     text(key, 'The key');
     checkOptions('find', options, CALL);
     const request = { key, namespace: this.#namespaceOf(options) };

@@ -46,6 +46,8 @@ handler('a:b', (args: Account) => args);
 handler('a:b', (args: { hidden: Hidden }) => args);
 // @ts-expect-error Omitted arguments arrive as an empty object.
 handler('a:b', (limit?: number) => limit);
+// @ts-expect-error A schedule has the same arguments as a job.
+await swim.schedules.set('name', '@daily', handler('a:b', (args: { at: string }) => args), { at: new Date() });
 // @ts-expect-error The arguments are required.
 await swim.enqueueMany([{ handler: handler('a:b', (args: Tree) => args) }]);
 
@@ -58,6 +60,8 @@ same<{ at: string; bytes: string; id: number | bigint }>()(await resultOf({ at: 
 same<string | undefined>()((await resultOf(dated)).next?.[0].at) satisfies true;
 same<string | null>()(await resultOf(maybe)) satisfies true;
 same<string>()(await swim.result<Date>('id')) satisfies true;
+same<string | undefined>()(await (await swim.find<Date>('key'))?.result()) satisfies true;
+same<string>()(await (await swim.schedules.trigger<Date>('name')).result()) satisfies true;
 (await resultOf(tree)) satisfies Tree;
 (await swim.result<Json>('id')) satisfies typeof json;
 (await resultOf(await swim.enqueue('a:b'))).id satisfies string;

@@ -4,6 +4,7 @@ import type { Swim } from '../swim.js';
 import type { Failover } from '../transport/failover.js';
 import { hasCode, unlessMissing } from '../transport/failure.js';
 import { checkOptions, text } from '../util/checks.js';
+import type { Received } from '../util/json-types.js';
 import type { Handler } from '../worker/handler.js';
 import { newKey } from './call-ids.js';
 import { dateOf } from './job-details.js';
@@ -112,7 +113,7 @@ export class Schedules {
   }
 
   /** Starts one run now, even if the schedule is paused or another run is in progress. */
-  async trigger<Result = unknown>(name: string, options: CallOptions = {}): Promise<Job<Result>> {
+  async trigger<Result = unknown>(name: string, options: CallOptions = {}): Promise<Job<Received<Result>>> {
     const request = { ...this.#requestFor('trigger', name, options), requestId: newKey() };
     const { workflowId } = await this.#failover.call((api, call) => api.triggerSchedule(request, call), options.signal);
     return new Job(this.#swim, { workflowId }, request.namespace, false);
