@@ -13,8 +13,11 @@ export interface CurrentJob {
   readonly tracestate: string;
 }
 
-// Inherited labels, and the mark of work that descends from a failure report and so must not cause another. Both always pass on.
-const LINEAGE_HEADERS = ['swim-labels', 'swim-from-report'];
+/** Marks work that descends from a failure report, and so must not cause another. */
+export const FROM_REPORT_HEADER = 'swim-from-report';
+
+// These always pass on.
+const LINEAGE_HEADERS = ['swim-labels', FROM_REPORT_HEADER];
 
 // The other two describe only their own job.
 const INTERNAL_HEADERS = [...LINEAGE_HEADERS, 'swim-report-limit', SENSITIVE_HEADER];

@@ -7,6 +7,7 @@ import { describeWithoutValues, SENSITIVE_HEADER } from '../util/sensitive.js';
 import { show, truncate } from '../util/text.js';
 import type { JobContext } from './context.js';
 import { abortErrorOf, createContext } from './create-context.js';
+import { markReport } from './failure-report.js';
 import type { Handler } from './handler.js';
 import type { Outcome, StopReason, Update } from './messages.js';
 import { runMiddleware, type Middleware } from './middleware.js';
@@ -52,7 +53,7 @@ export class Attempt {
     const onError = (thrown: unknown) => this.#onError(thrown, hasSensitiveValues);
     const run = () => this.#callWith(handler, middleware).catch(onError);
     try {
-      return await withCurrentJob(task, () => inSpan(task, hasSensitiveValues, run));
+      return await withCurrentJob(markReport(task), () => inSpan(task, hasSensitiveValues, run));
     } catch (thrown) {
       // The application's tracer has failed to start the span.
       return onError(thrown);
