@@ -140,6 +140,37 @@ test('a second copy of the package has the same classes and the same current job
   assert.equal((await run(() => requests.jobRequest('a:b', {}, {}, '').enqueuedBy)).value, '"id-1"');
 });
 
+test('an exact decimal from a second copy keeps its digits', async () => {
+  const [{ ExactDecimal }, digits] = [await import(`${copyUrl}index.js`), '10.962258064516129032258064516'];
+  assert.equal(jobRequest(handler('a:b', () => 0), { price: new ExactDecimal(digits) }, {}, '').argumentsJson, `{"price":${digits}}`);
+  assert.equal((await run(({ price }) => price instanceof ExactDecimal, [], { argumentsJson: `{"price":${digits}}` })).value, 'true');
+});
+
+test('the classes of version 0.7 are honored, and unrelated classes with their names are not', async () => {
+  const old = {
+    ChildWorkflow: class { constructor(document) { this.document = document; } },
+    PermanentError: class extends Error { code = 'TASK_FAILED'; },
+    Snooze: class extends Error { delayMs = 5; message = 'The delay of a snooze'; },
+  };
+  const unrelated = { PermanentError: class extends Error { code = 'OTHER'; } };
+  const failureOf = async (Type) => (await run(() => { throw new Type(); })).value;
+
+  assert.equal((await run(() => new old.ChildWorkflow('tasks: []'))).case, 'workflow');
+  assert.equal((await run(() => ({ document: 'tasks: []' }))).case, 'outputJson');
+  assert.equal((await failureOf(class extends old.PermanentError {})).permanent, true);
+  assert.equal((await failureOf(old.Snooze)).snooze, true);
+  assert.equal((await failureOf(unrelated.PermanentError)).permanent, false);
+});
+
+test('the work that a failure handler enqueues is marked', async () => {
+  const report = { attempts: 1, code: 'BROKEN', id: 'a'.repeat(32), key: '', message: 'It said "no".', name: 'a:b' };
+  const headersOf = async (args) =>
+    (await run(() => jobRequest('a:b', {}, {}, '').headers, [], { taskId: 'swim-job', argumentsJson: JSON.stringify(args) })).value;
+
+  assert.equal(await headersOf(report), '{"swim-from-report":"1"}');
+  assert.equal(await headersOf({ ...report, other: 1 }), '{}');
+});
+
 test('after SIGTERM, the process exits unless the application listens too', { skip: process.platform === 'win32' }, () => {
   const outputOf = (setup) => spawnSync(process.execPath, ['--input-type=module', '-e', `
     for (const root of ${JSON.stringify([new URL('../dist/', import.meta.url), copyUrl])}) {

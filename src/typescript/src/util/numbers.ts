@@ -1,12 +1,11 @@
 // Decides how numbers are read from JSON and written to it. A node keeps a number's exact decimal value, but not its type or its notation.
+import { brand } from './shared.js';
 
 const NUMBER = /^-?(0|[1-9]\d*)(?:\.(\d+))?(?:e([+-]?\d+))?$/i;
 const INTEGER = /^-?\d+$/;
 
 // A node accepts numbers below 10 to this power, with no digit beyond this many decimal places.
 const MAGNITUDE_MAX = 308;
-
-const DECIMAL_BRAND = Symbol.for('swim-orchestrator.ExactDecimal');
 
 /** TypeScript has no declaration of this function yet. `JSON.stringify` writes its result as the text that it was given. */
 export const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => object };
@@ -19,19 +18,11 @@ export type JsonNumber = number | bigint | ExactDecimal;
  * and comparisons throw a `TypeError`, because they would use a rounded value.
  */
 export class ExactDecimal {
+  static { brand(this, 'ExactDecimal'); }
+
   /** @param digits The number in JSON syntax, such as `'33.333333333333333333'`. */
   constructor(readonly digits: string) {
     if (typeof digits !== 'string' || !NUMBER.test(digits)) throw new TypeError("An ExactDecimal needs a string such as '19.99'.");
-  }
-
-  /** @internal An application can have several copies of this package. */
-  static [Symbol.hasInstance](value: unknown): value is ExactDecimal {
-    return typeof value === 'object' && value !== null && DECIMAL_BRAND in value;
-  }
-
-  /** @internal */
-  [DECIMAL_BRAND](): void {
-    // Only the member's presence matters.
   }
 
   /** Rounds the value to the nearest `number`. */
