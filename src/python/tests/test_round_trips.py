@@ -204,11 +204,11 @@ class DataclassTests(unittest.TestCase):
             read_json('{"lines":[{"cost":5}]}', order, "value")
 
     def test_a_number_is_read_only_by_an_enum_that_declares_its_numbers(self) -> None:
-        self.assertEqual('["LOW","LOW",1,2]', write_json([Priority.LOW, Counted.LOW, Numbered.LOW, Access.WRITE], "value"))
-        for kind in [Priority, Counted]:
+        self.assertEqual('["LOW",1,1,2]', write_json([Priority.LOW, Counted.LOW, Numbered.LOW, Access.WRITE], "value"))
+        for kind in [Priority, Numbered]:
             self.assertIs(kind.NORMAL, read_json('{"item":"Normal"}', self.record("Box", item=kind), "value").item)
-            with self.assertRaisesRegex(Mismatch, r"\.NET counts from 0"):
-                read_json('{"item":1}', self.record("Box", item=kind), "value")
+        with self.assertRaisesRegex(Mismatch, r"\.NET counts from 0"):
+            read_json('{"item":1}', self.record("Box", item=Priority), "value")
 
     def test_a_union_reads_the_member_that_uses_every_field(self) -> None:
         charge, refund = self.record("Charge", cents=int), self.record("Refund", cents=int, reason=(str, ""))

@@ -1,23 +1,17 @@
 """Decides how the members of an enum are stored, so that no language reads one member as another."""
 
 import functools
-import inspect
 from enum import Enum, Flag
 
 
 @functools.lru_cache(maxsize=1024)
 def is_stored_by_name(kind: type[Enum]) -> bool:
-    """Returns True if the enum's values only count its members. They count from 1, and .NET counts from 0."""
+    """Returns True if the enum's values only count its members. They count from 1, and .NET counts from 0.
+
+    The members of an IntEnum are numbers, and those of a Flag are bits, so both are stored by value.
+    """
     values = [member.value for member in kind]
-    if issubclass(kind, Flag) or values != list(range(1, len(values) + 1)):
-        return False
-    if not issubclass(kind, int):
-        return True
-    # An IntEnum declares that its numbers matter, unless auto() has chosen them. Only the source shows that.
-    try:
-        return "auto()" in inspect.getsource(kind)
-    except (OSError, TypeError, SyntaxError):
-        return False
+    return not issubclass(kind, int | Flag) and values == list(range(1, len(values) + 1))
 
 
 def stored_form_of(member: Enum) -> object:

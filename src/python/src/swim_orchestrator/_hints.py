@@ -242,9 +242,7 @@ def member_names_in(hints: list[Any]) -> set[str] | None:
             if len(seen) > _HINTS_MAX:
                 return None
             if (fields := fields_of(hint)) is not None:
-                if any(field.is_custom for field in fields) or getattr(hint, "model_config", {}).get("extra") == "allow":
-                    return None
-                if _models.computed_names_of(hint):
+                if any(field.is_custom for field in fields) or _models.reads_other_members(hint) or _models.computed_names_of(hint):
                     return None
                 names.update(name for field in fields for name in (field.name, *field.aliases))
                 pending += [field.hint for field in fields]

@@ -121,12 +121,9 @@ def _compare_mapping(sent: Mapping[Any, object], received: Any, is_input: bool) 
     if not isinstance(received, Mapping):
         kind = type(received)
         fields = {field.key_in(sent): field for field in fields_of(kind) or ()} if all(isinstance(key, str) for key in sent) else {}
-        keeps_more = _models.is_model(kind) and (
-            received.model_extra is not None or _models.validates_input(kind) or _models.has_model_serializer(kind)
-        )
         for key, item in sent.items():
             if (field := fields.get(key)) is None:
-                if not keeps_more and key not in _models.computed_names_of(kind):
+                if not _models.reads_other_members(kind) and key not in _models.computed_names_of(kind):
                     raise _Changed(f"would be read as {kind.__name__}, and lose {key!r}. Declare that field, or remove it.")
             elif not field.is_custom and hasattr(received, field.attribute or field.name):
                 _compare_part(f"[{key!r}]", item, getattr(received, field.attribute or field.name), True)

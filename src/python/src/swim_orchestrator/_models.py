@@ -64,6 +64,11 @@ def validates_input(model: Any) -> bool:
     return any(not isinstance(alias, str) for field in model.model_fields.values() for alias in _aliases_of(field))
 
 
+def reads_other_members(kind: Any) -> bool:
+    """Returns True for a model that may use members which match none of its fields."""
+    return keeps_unknown_members(kind) or (is_model(kind) and (validates_input(kind) or has_model_serializer(kind)))
+
+
 def names_of(model: Any, name: str) -> list[str]:
     """Returns the name under which a field is stored, followed by the other names under which it is read."""
     field = model.model_fields[name]

@@ -14,7 +14,7 @@ from ._hints import Member, alternatives_of, fields_of, hints_in, holds_secret, 
 from ._json_reader import Mismatch, convert, convert_members, parse_json, reads_in_part, reject_renames
 from ._json_writer import Fields, members_of
 from ._lost_data import reject_lost_data
-from ._models import computed_names_of, keeps_unknown_members
+from ._models import computed_names_of, reads_other_members
 from ._unions import reject_ambiguous_union
 
 # The .NET client passes a value that it can't split into arguments under the first name, and marks a null record with the second.
@@ -232,8 +232,8 @@ class Parameters:
             return self._read_whole(*values.values())
         if not values and self._members[0].has_default:
             return {}
-        kinds = alternatives_of(self._members[0].hint)
-        if not any(map(keeps_unknown_members, kinds)):
+        kinds = [unwrap(kind) for kind in alternatives_of(self._members[0].hint)]
+        if not any(map(reads_other_members, kinds)):
             computed = [name for kind in kinds for name in computed_names_of(kind)]
             self._warn_of_ignored({name: value for name, value in values.items() if name not in computed})
         return self._read_whole(values)

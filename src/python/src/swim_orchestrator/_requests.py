@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any, Literal, TypedDict, Unpack
 
-from ._copies import running_job, reject_other_copy
+from ._copies import reject_other_copy, running_job
 from ._documents import Document, fields_of_workflow
 from ._durations import Duration, to_milliseconds
 from ._handler import Call, Handler, Target
