@@ -48,8 +48,10 @@ class Share:
 
 class ValueTests(unittest.TestCase):
     def test_values_that_nodes_reject_become_strings(self) -> None:
-        written = write_json([math.nan, math.inf, 1e308, 1e307, 0.0, "a\ud800b", "\ud83d\ude00"], "value")
-        self.assertEqual(["NaN", "Infinity", "1E+308", 1e307, 0.0, "a\ufffdb", "\U0001f600"], json.loads(written.encode()))
+        written = write_json([math.nan, math.inf, 1e308, 1e307, 0.0, "\U0001f600"], "value")
+        self.assertEqual(["NaN", "Infinity", "1E+308", 1e307, 0.0, "\U0001f600"], json.loads(written.encode()))
+        with self.assertRaisesRegex(TypeError, "half of a surrogate pair"):
+            write_json(["a\ud800b"], "value")
 
     def test_formats_of_dotnet_are_read(self) -> None:
         self.assertEqual(datetime(2030, 1, 2, 3, 4, 5, 123456, UTC), read_json('"2030-01-02T03:04:05.1234567Z"', datetime, "value"))

@@ -46,7 +46,9 @@ def write_json(value: object, name: str, sensitive: set[str] | None = None) -> s
     secrets: list[str] = []
     token = _secrets.set(None if sensitive is None else secrets)
     try:
-        text = well_formed(_write(value))
+        text = _write(value)
+        if well_formed(text) != text:
+            raise _Unwritable("has half of a surrogate pair, which UTF-8 can't encode. Pass binary data as bytes.")
     except _Unwritable as error:
         raise TypeError(f"{name}{error.path} {error}") from None
     except RecursionError:

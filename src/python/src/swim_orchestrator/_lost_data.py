@@ -11,7 +11,7 @@ from typing import Any
 from . import _models
 from ._hints import alternatives_of, fields_of
 from ._json_reader import Mismatch, read_json
-from ._json_writer import well_formed, write_json
+from ._json_writer import write_json
 
 _SEQUENCES = (list, tuple, deque, range, KeysView, ValuesView)
 _EXACT = frozenset([str, bool, type(None)])
@@ -150,7 +150,7 @@ def _stands_in(sent: Any, received: Any, is_input: bool) -> bool:
     if is_input:
         return True
     if type(received) is str:
-        return isinstance(sent, str) and well_formed(sent) == received
+        return isinstance(sent, str) and sent == received
     if isinstance(sent, int | float) and type(received) in (int, float, Decimal):
         return _is_equal(sent, received) or (isinstance(sent, float) and type(received) is Decimal and Decimal(repr(sent)) == received)
     return type(sent) in (str, int, float) and received is not None
@@ -190,7 +190,7 @@ def _class_of(record: object) -> type:
 
 
 def _folded(key: object) -> object:
-    return well_formed(key).replace("_", "").lower() if isinstance(key, str) else key
+    return key.replace("_", "").lower() if isinstance(key, str) else key
 
 
 def _changed(sent: object, received: object, lost: list[str] | None = None) -> _Changed:
