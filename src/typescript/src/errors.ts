@@ -59,7 +59,7 @@ export class JobFailedError extends Error {
 
 /** Throw this error from a handler to fail the job without further attempts. */
 export class PermanentError extends Error {
-  static { brand(this, 'PermanentError', 'TASK_FAILED'); }
+  static { brand(this, 'PermanentError'); }
 
   override readonly name: string = 'PermanentError';
 
@@ -74,7 +74,7 @@ export class PermanentError extends Error {
 
 /** Throw this error from a handler to fail the attempt with an error code or a minimum retry delay. Other errors are retried too. */
 export class RetryableError extends Error {
-  static { brand(this, 'RetryableError', 'TASK_FAILED'); }
+  static { brand(this, 'RetryableError'); }
 
   override readonly name: string = 'RetryableError';
 
@@ -93,7 +93,7 @@ export class RetryableError extends Error {
 
 /** Throw this from a handler to run the job again after a delay. A snooze doesn't count as a failed attempt. */
 export class Snooze extends Error {
-  static { brand(this, 'Snooze', 'The delay of a snooze'); }
+  static { brand(this, 'Snooze'); }
 
   override readonly name: string = 'Snooze';
 

@@ -146,20 +146,11 @@ test('an exact decimal from a second copy keeps its digits', async () => {
   assert.equal((await run(({ price }) => price instanceof ExactDecimal, [], { argumentsJson: `{"price":${digits}}` })).value, 'true');
 });
 
-test('the classes of version 0.7 are honored, and unrelated classes with their names are not', async () => {
-  const old = {
-    ChildWorkflow: class { constructor(document) { this.document = document; } },
-    PermanentError: class extends Error { code = 'TASK_FAILED'; },
-    Snooze: class extends Error { delayMs = 5; message = 'The delay of a snooze'; },
-  };
-  const unrelated = { PermanentError: class extends Error { code = 'OTHER'; } };
-  const failureOf = async (Type) => (await run(() => { throw new Type(); })).value;
+test('a workflow from an older copy fails instead of being stored as a result', async () => {
+  class ChildWorkflow { document = 'tasks: []'; }
 
-  assert.equal((await run(() => new old.ChildWorkflow('tasks: []'))).case, 'workflow');
+  assert.equal((await run(() => new ChildWorkflow())).value.code, 'INVALID_RESULT');
   assert.equal((await run(() => ({ document: 'tasks: []' }))).case, 'outputJson');
-  assert.equal((await failureOf(class extends old.PermanentError {})).permanent, true);
-  assert.equal((await failureOf(old.Snooze)).snooze, true);
-  assert.equal((await failureOf(unrelated.PermanentError)).permanent, false);
 });
 
 test('the work that a failure handler enqueues is marked', async () => {

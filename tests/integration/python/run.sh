@@ -60,7 +60,8 @@ if command -v micromamba >/dev/null; then
   # Without the lower bound, the solver may prefer an old Python. The tests of the optional libraries run only here.
   conda_runtime python-newest 'python>=3.14' grpcio protobuf pip setuptools 'pydantic>=2' django gevent gunicorn opentelemetry-sdk
   check_runtime newest "$NEWEST/bin/python"
-  SWIM_TEST_PYTHON="$NEWEST/bin/python" SWIM_TEST_RESULTS=tests-pydantic scripts/test.sh --strict --filter Pydantic_model Swim.Conformance.Tests
+  SWIM_TEST_PYTHON="$NEWEST/bin/python" SWIM_TEST_RESULTS=tests-pydantic \
+    scripts/test.sh --strict --filter Pydantic_model Swim.Conformance.Tests
 else
   echo "python: skipped the newest runtime, because micromamba is not installed"
 fi

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Checks the TypeScript package in src/typescript. It packs the package, and installs the tarball outside the checkout. It then runs the unit
-# tests, and uses the tarball against three nodes with TLS, one of which is killed: on the lowest and the newest Node.js if micromamba exists.
+# Checks the TypeScript package in src/typescript. It packs the package, and installs the tarball outside the checkout. It then runs the
+# unit tests, and uses the tarball against three nodes with TLS, one of which is killed. It does so on the lowest and the newest Node.js.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../../../eng/env.sh"
 source "$ROOT/eng/cluster.sh"
@@ -14,21 +14,29 @@ fail() {
   exit 1
 }
 
-start_member() {
-  local port=$((BASE + 10 * $1))
-  start_node "n$1" --cluster "typescript-$$" --grpc-port "$port" --http-port $((port + 1)) --udp-port $((port + 2)) --seeds "$SERVERS" \
-    --bootstrap --tls on --keys-file "$WORK/keys"
-}
-
-# check_runtime NODE_JS: starts the first node, because the tests kill it.
-check_runtime() {
-  echo "typescript: Node.js $("$1" --version)"
-  start_member 0
+start_cluster() {
+  local base port index servers
+  base="$(free_base 3)"
+  servers="127.0.0.1:$base,127.0.0.1:$((base + 10)),127.0.0.1:$((base + 20))"
+  for index in 0 1 2; do
+    port=$((base + 10 * index))
+    rm -rf "$WORK/n$index"
+    start_node "n$index" --cluster "typescript-$$" --grpc-port "$port" --http-port $((port + 1)) --udp-port $((port + 2)) \
+      --seeds "$servers" --bootstrap --tls on --keys-file "$WORK/keys"
+  done
   for index in 0 1 2; do wait_ready "n$index"; done
   SWIM_KEYS_FILE="$WORK/keys" until_holds "three nodes are up" sees_alive "${NODE_GRPC[n0]}" 3
+  swim token user test --may 'submit test:* serve=test' --keys-file "$WORK/keys" --server "$servers" >"$WORK/token"
+}
+
+# check_runtime NODE_JS
+check_runtime() {
+  echo "typescript: Node.js $("$1" --version)"
   (cd src/typescript && "$1" --test test/*.test.mjs)
+  start_cluster
   SWIM_TOKEN_FILE="$WORK/token" FIRST_NODE="${NODE_GRPC[n0]}" FIRST_NODE_PID="${NODE_PID[n0]}" \
     timeout "$PATIENCE_SECONDS" "$1" --test-reporter spec "$WORK/app/cluster.mjs"
+  stop_nodes
 }
 
 build_typescript
@@ -47,13 +55,6 @@ for file in README.md LICENSE dist/index.d.ts; do
 done
 
 (umask 077 && head -c 32 /dev/urandom | base64 >"$WORK/keys")
-BASE="$(free_base 3)"
-SERVERS="127.0.0.1:$BASE,127.0.0.1:$((BASE + 10)),127.0.0.1:$((BASE + 20))"
-start_member 1
-start_member 2
-wait_ready n1
-swim token user test --may 'submit test:* serve=test' --keys-file "$WORK/keys" --server "$SERVERS" >"$WORK/token"
-
 if command -v micromamba >/dev/null; then
   conda_runtime node-lowest "nodejs=$(node -p 'require("./src/typescript/package.json").engines.node.slice(2)')"
   conda_runtime node-newest 'nodejs>=26'

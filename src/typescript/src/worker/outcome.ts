@@ -23,6 +23,8 @@ export function outcomeOfResult(result: unknown, tool: string): Outcome {
     if (result instanceof ChildWorkflow) {
       document = toDocument(result.document);
       json = result.input === undefined ? '' : toJson(result.input);
+    } else if ((result as { constructor?: { name?: string } } | undefined)?.constructor?.name === 'ChildWorkflow') {
+      throw new TypeError('Its ChildWorkflow comes from an older copy of swim-orchestrator. Upgrade that copy.');
     } else {
       json = toJson(result);
     }
