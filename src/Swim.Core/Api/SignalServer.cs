@@ -41,6 +41,10 @@ internal sealed class SignalServer(
         if ((OwnerRejections.CheckCanChange(turn, cells) ?? Validate(cells.Mailbox!, signal) ?? quorum.Validate(run)) is { } rejection)
             return rejection;
 
+        // A copy may run in place of this document, and wouldn't have the signal. A workflow method confirms its key below.
+        if (run is null && cells is { AwaitsKey: true, Phase: WorkflowPhase.Active, UnconfirmedCall: not null })
+            return MinorityAnswers.SignalUnconfirmed;
+
         // A deposed planner whose clock is behind could give this signal an earlier timestamp than one that the new planner has
         // acknowledged. So the term is confirmed first.
         if (run is not null && (!quorum.KnowsWhetherFinished(run) || (!isTermConfirmed && quorum.MayBeDeposed(run))))

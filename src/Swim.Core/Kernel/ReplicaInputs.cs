@@ -166,6 +166,7 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         _replicator.ProcessCompletions();
         components.Commands.UnconfirmedCalls.StoreSpares();
         components.Commands.HeldSkips.StoreSaved();
+        _store.IsRecordIncomplete = false;
 
         // Serving a command that this node sent to itself can change workflows, which must then be planned too.
         do Plan();
@@ -193,7 +194,8 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         HasOpenTurn = true;
         components.Commands.Relay.DeliverLocal(components.Commands.Server);
         // The next input must see a new language level or a removal, and planning needs the rest of the work budget. So both end the turn.
-        if (_store.HasSystemChanges || _store.Budget.IsExhaustedForInputs) End();
+        // So does a call that was saved from a tombstone, because it must be stored in the same log record.
+        if (_store.HasSystemChanges || _store.IsRecordIncomplete || _store.Budget.IsExhaustedForInputs) End();
         else _store.CloseRecordIfLarge();
     }
 

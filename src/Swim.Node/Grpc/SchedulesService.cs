@@ -2,7 +2,6 @@ using System.Text;
 using Grpc.Core;
 using Swim.Client;
 using Swim.Client.Jobs;
-using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
@@ -140,9 +139,6 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         var submission = new SubmitWorkflowRequest { Document = request.Document, Format = request.Format, InputJson = request.InputJson };
         if (request.Job is { } job)
         {
-            // Older nodes would give the runs the attempts of a single job.
-            if (LevelRequirements.CheckActive(ClusterVersion.V7, node.ClusterLevel) is { } tooOld)
-                throw ApiErrors.Of(StatusCode.FailedPrecondition, tooOld.Code, tooOld.Message);
             using (await _compiler.ReserveIfLargeAsync([job.ArgumentsJson], context.CancellationToken).ConfigureAwait(false))
                 submission = ScheduledJob.Read(request, NowMs);
         }

@@ -314,6 +314,17 @@ public sealed class FreedKeyTests
     }
 
     [Fact]
+    public void A_minority_rejects_a_signal_to_a_workflow_whose_key_is_unconfirmed()
+    {
+        RaiseLevel();
+        _cluster.Cut(1);
+        _cluster.RunFor(30_000);
+        var proposal = Submit(new SubmissionOptions());
+
+        Assert.Equal("NO_QUORUM", Ask<Refused>(new SignalCommand("default", proposal.Id, "go", "event", default)).Code);
+    }
+
+    [Fact]
     public void A_continuation_with_a_key_is_not_acknowledged_while_most_of_its_owners_are_down()
     {
         _cluster = new(5);

@@ -173,6 +173,21 @@ public sealed class DeclaredMarkTests
         }
     }
 
+    [Fact]
+    public async Task A_mark_that_the_handler_does_not_declare_holds_back_its_log_and_progress_message()
+    {
+        await using var node = await MaskingNode.StartAsync(static swim => swim.AddTasks<Vault>());
+        var run = await node.Client.SubmitAsync(new V1.SubmitWorkflowRequest
+        {
+            Document = "tasks: [{ id: t, tool: 'vault:optional', arguments: { user: ada, ticket: null } }]",
+            Headers = { ["swim-sensitive"] = "password" },
+        });
+
+        await MaskingNode.UntilAsync(
+            async () => $"{(await node.Client.GetAsync(run.WorkflowId)).Tasks}".Contains(SensitiveRemnants.Withheld));
+        Assert.Empty((await node.Client.LogsAsync(new() { WorkflowId = run.WorkflowId, TaskId = "t" })).Entries);
+    }
+
     [Theory, InlineData(300, 10, "Got ***"), InlineData(1, 100_000, "Got ***"), InlineData(6, 900_000, SensitiveRemnants.Withheld)]
     [Trait("Speed", "Long")]
     public async Task An_error_never_quotes_a_marked_result_of_a_large_run(int steps, int length, string expected)

@@ -37,8 +37,9 @@ class Image:
         shared = [*SYSTEM_DIRECTORIES, str(runtimes["dotnet"]), str(runtimes["node"].parent)]
         path = ":".join([*map(str, runtimes.values()), "/usr/local/bin:/usr/bin:/bin"])
         line = ["bwrap", "--bind", self.root, "/", "--dev", "/dev", "--proc", "/proc", "--perms", "1777", "--tmpfs", "/tmp", "--clearenv"]
+        # Without --dir, only root could enter the parents of a mount point, and a runtime couldn't load its libraries.
         for directory in shared:
-            line += ["--ro-bind-try", directory, directory]
+            line += ["--dir", str(Path(directory).parent), "--ro-bind-try", directory, directory]
         for name, value in {"PATH": path, "HOME": "/", **self.environment}.items():
             line += ["--setenv", name, value]
         user, group = USERS.get(self.user, self.user).split(":")

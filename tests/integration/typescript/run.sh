@@ -26,6 +26,8 @@ start_cluster() {
   done
   for index in 0 1 2; do wait_ready "n$index"; done
   SWIM_KEYS_FILE="$WORK/keys" until_holds "three nodes are up" sees_alive "${NODE_GRPC[n0]}" 3
+  # A new cluster raises its level a few seconds after startup, which would be in the middle of the tests.
+  SWIM_KEYS_FILE="$WORK/keys" until_holds "the level is raised" swim level raise --server "${NODE_GRPC[n0]}"
   swim token user test --may 'submit test:* serve=test' --keys-file "$WORK/keys" --server "$servers" >"$WORK/token"
 }
 

@@ -49,6 +49,7 @@ internal sealed class HeldSkipResolver(
         // With the same creation time, the deleted job is this very copy, so its planner has settled the call.
         if (!job.IsComplete || tombstone.Created == job.Created || !HeldSkips.IsUnsettled(job)) return false;
         _saved.Add(CopyOf(job));
+        store.IsRecordIncomplete = true;
         return true;
     }
 

@@ -67,6 +67,7 @@ internal sealed class UnconfirmedCallResolver(
         if (tombstone.Created == job.Created && !renewer.MayBeLaterCall(call, job.Id)) return false;
         if (!IsUnanswered(job, call, record.Timestamp)) return false;
         _spares.Add(keys.LateReplacements.WithArgumentsOf(job.Id, call) with { Id = job.Id.Spare, Options = call.Options });
+        store.IsRecordIncomplete = true;
         return true;
     }
 

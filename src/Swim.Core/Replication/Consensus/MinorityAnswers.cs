@@ -37,6 +37,12 @@ internal static class MinorityAnswers
             + "Repeat the call on another node, or later.",
     };
 
+    /// <summary>The reply to a signal for a document whose key can't be confirmed.</summary>
+    public static readonly Refused SignalUnconfirmed = SkipUnconfirmed with
+    {
+        Message = "This node reaches too few members to confirm the key of this workflow. Send the signal again later.",
+    };
+
     extension(TurnContext turn)
     {
         /// <summary>

@@ -54,12 +54,15 @@ internal static class AttemptMasks
     public static bool MayLogResult(WorkflowCells cells, AttemptId attempt)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
-        if (task.Tool != ToolCatalog.Shell)
-            return !task.IsReplayed && cells.OwningBucket!.Resources.Marks?.Current.MayHaveMarkedResult(task.Tool) == true;
+        if (task.IsReplayed || RunMasks.PathsOf(cells) is not { Length: > 0 } paths) return false;
 
         // A program's log is its output, which becomes a result with any members if the task has `output: json`.
-        return RunMasks.PathsOf(cells).Length > 0
-            && (ArgumentsOf(cells, attempt, ArgumentBytesMax) is not { } arguments || arguments.Span.IndexOf("\"output\":"u8) >= 0);
+        if (task.Tool == ToolCatalog.Shell)
+            return ArgumentsOf(cells, attempt, ArgumentBytesMax) is not { } arguments || arguments.Span.IndexOf("\"output\":"u8) >= 0;
+
+        // A handler can only say that its result has none of its own marks, and a header or another handler may add more.
+        var marks = cells.OwningBucket!.Resources.Marks?.Current ?? DeclaredMarks.Empty;
+        return marks.MayHaveMarkedResult(task.Tool) || SensitivePaths.Split(paths).Except(SensitivePaths.Split(marks.Of(task.Tool))).Any();
     }
 
     private static SensitiveMask? Of(WorkflowCells cells, AttemptId attempt, int bytesMax)

@@ -176,6 +176,9 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
     /// <summary>True if <see cref="TakeChanged"/> would return any workflow.</summary>
     public bool HasChanged => !_changedWorkflows.IsEmpty;
 
+    /// <summary>True while the open log record has a change that must not reach the disk without a write that is yet to come.</summary>
+    public bool IsRecordIncomplete { get; set; }
+
     /// <summary>True if the open log record changes the system bucket.</summary>
     public bool HasSystemChanges => _record.Touches(Swim.Core.Primitives.Buckets.System);
 
@@ -186,7 +189,7 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
     public void CloseRecordIfLarge()
     {
         // The next step may write to both its own bucket and the system bucket.
-        if (_record.BucketCount >= TouchedBuckets.NamedMax - 1) CloseRecord?.Invoke();
+        if (_record.BucketCount >= TouchedBuckets.NamedMax - 1 && !IsRecordIncomplete) CloseRecord?.Invoke();
     }
 
     /// <summary>Adds the workflows that have changed since the last call to the list, in no particular order.</summary>
