@@ -145,19 +145,18 @@ class AttemptTests(AttemptCase):
             outcome = self.outcome()
             self.assertEqual((expected, not expected), (outcome.failure.code, outcome.stopped))
 
-    def test_an_inexact_return_hint_fails_the_attempt_only_if_a_value_would_change_or_leak(self) -> None:
+    def test_a_result_that_does_not_match_its_hint_fails_the_attempt(self) -> None:
         def half(job: Context) -> int:
             return 2.5
 
         def rounded(job: Context) -> float:
             return 2**53 + 1
 
-        with self.assertLogs("swim_orchestrator", "WARNING"):
-            self.start(half)
-            self.assertEqual("2.5", self.outcome().output_json)
-        for function, headers in ((rounded, {}), (half, {"swim-sensitive": "token"})):
-            self.start(function, fields={"headers": headers})
-            self.assertEqual("INVALID_RESULT", self.outcome().failure.code)
+        for function, reason in ((half, "The result is a number, which is not a valid int."), (rounded, "would arrive as float")):
+            self.start(function)
+            failure = self.outcome().failure
+            self.assertEqual(("INVALID_RESULT", True), (failure.code, failure.permanent))
+            self.assertIn(reason, failure.message)
 
     def test_an_exception_just_before_the_signal_is_an_interruption(self) -> None:
         self.start(lambda job: 1 / 0, is_stopping=iter([False, True]).__next__)

@@ -50,6 +50,10 @@ class ClientTests(unittest.TestCase):
             context.abort(grpc.StatusCode.NOT_FOUND, "The run was deleted.")
         return response_class("GetWorkflow")(workflow_id=request.workflow_id, **self.runs[request.workflow_id].pop(0)).SerializeToString()
 
+    def test_a_job_names_its_namespace(self) -> None:
+        jobs = self.swim.enqueue_many([JobRequest("a:b"), JobRequest("a:b", namespace="shop")])
+        self.assertEqual(["default", "shop"], [job.namespace for job in jobs])
+
     def test_a_large_batch_is_split_and_keeps_its_order(self) -> None:
         jobs = self.swim.enqueue_many(JobRequest("a:b", key=str(number)) for number in range(2_001))
         self.assertEqual([1_000, 1_000, 1], [len(batch) for batch in self.batches])

@@ -12,10 +12,11 @@ from enum import Enum, Flag, IntEnum, auto
 from ipaddress import IPv4Address
 from pathlib import Path
 from typing import Annotated, Any, Generic, Literal, NamedTuple, NotRequired, TypedDict, TypeVar
-from uuid import UUID
+from uuid import UUID, uuid4
 
 from swim_orchestrator import Context, JobRequest, handler
-from swim_orchestrator._json_reader import Mismatch, read_json
+from swim_orchestrator._json_reader import read_json
+from swim_orchestrator._json_values import Mismatch
 from swim_orchestrator._json_writer import write_json
 from swim_orchestrator._lost_data import reject_lost_data
 from swim_orchestrator._requests import submit_request
@@ -28,6 +29,7 @@ except ImportError:
     RootModel = None
 
 T = TypeVar("T")
+CONSTRUCTED: list[object] = []
 
 
 class Status(Enum):
@@ -89,6 +91,25 @@ class Negation:
 class Square:
     operand: "Negation | Square | None"
     kind: Literal["square"] = "square"
+
+
+@dataclasses.dataclass
+class Folder:
+    child: "Folder | Archive | None"
+    name: str = ""
+
+    def __post_init__(self) -> None:
+        CONSTRUCTED.append(self)
+
+
+@dataclasses.dataclass
+class Archive:
+    child: "Folder | Archive | None"
+    level: int = 0
+
+    def __post_init__(self) -> None:
+        if self.child:
+            self.child.is_archived = True
 
 
 class Seasonal(tzinfo):
@@ -204,11 +225,14 @@ class DataclassTests(unittest.TestCase):
             read_json('{"lines":[{"cost":5}]}', order, "value")
 
     def test_a_number_is_read_only_by_an_enum_that_declares_its_numbers(self) -> None:
-        self.assertEqual('["LOW",1,1,2]', write_json([Priority.LOW, Counted.LOW, Numbered.LOW, Access.WRITE], "value"))
-        for kind in [Priority, Numbered]:
+        self.assertEqual('["LOW","LOW",1,2]', write_json([Priority.LOW, Counted.LOW, Numbered.LOW, Access.WRITE], "value"))
+        for kind in [Priority, Counted, Numbered]:
             self.assertIs(kind.NORMAL, read_json('{"item":"Normal"}', self.record("Box", item=kind), "value").item)
-        with self.assertRaisesRegex(Mismatch, r"\.NET counts from 0"):
-            read_json('{"item":1}', self.record("Box", item=Priority), "value")
+        for kind in [Priority, Counted, IntEnum("Generated", "LOW NORMAL")]:
+            with self.subTest(kind), self.assertRaisesRegex(Mismatch, r"\.NET counts from 0"):
+                read_json('{"item":1}', self.record("Box", item=kind), "value")
+        for member in [Numbered.LOW, IntEnum("FromZero", "LOW NORMAL", start=0).NORMAL]:
+            self.assertIs(member, read_json('{"item":1}', self.record("Box", item=type(member)), "value").item)
 
     def test_a_union_reads_the_member_that_uses_every_field(self) -> None:
         charge, refund = self.record("Charge", cents=int), self.record("Refund", cents=int, reason=(str, ""))
@@ -307,6 +331,17 @@ class OtherValueTests(unittest.TestCase):
             tree = Negation(Square(tree))
         self.assertEqual(tree, send(Negation, tree))
 
+    def test_a_deep_tree_of_untagged_records_is_read_without_repeated_trials(self) -> None:
+        depth = 16
+        CONSTRUCTED.clear()
+        folder = read_json('{"name":"a","child":' * depth + "null" + "}" * depth, Folder | Archive, "value")
+        self.assertLessEqual(len(CONSTRUCTED), depth**2)
+        for _ in range(depth):
+            self.assertEqual((Folder, False), (type(folder), hasattr(folder, "is_archived")))
+            folder = folder.child
+        with self.assertRaisesRegex(Mismatch, "is an object, which is not a valid"):
+            read_json('{"child":' * 60 + "7" + "}" * 60, Folder | Archive, "value")
+
     def test_a_checkpoint_must_be_plain_json(self) -> None:
         job = Context()
         job.checkpoint({"pages": (1, 2.5)})
@@ -318,7 +353,56 @@ class OtherValueTests(unittest.TestCase):
 @unittest.skipUnless(RootModel, "needs Pydantic 2")
 class ModelTests(DataclassTests):
     def record(self, name: str, /, **fields: Any) -> Any:
-        return pydantic.create_model(name, **{key: one if type(one) is tuple else (one, ...) for key, one in fields.items()})
+        declared = {key: one if type(one) is tuple else (one, ...) for key, one in fields.items()}
+        return pydantic.create_model(name, __config__={"ser_json_bytes": "base64"}, **declared)
+
+    def test_unset_fields_stay_unset_and_keep_their_values(self) -> None:
+        class Address(pydantic.BaseModel, extra="allow"):
+            city: str = "Bonn"
+            zip_code: str | None = pydantic.Field(None, alias="zip")
+
+        class Patch(pydantic.BaseModel, extra="forbid", frozen=True):
+            id: UUID = pydantic.Field(default_factory=uuid4)
+            name: str | None = None
+            note: str | None = None
+            homes: dict[str, list[Address | int]] = {}
+
+        sent = Patch(note=None, homes={"a": [Address(city="Bonn"), Address(zip="1", floor=2)]})
+        for is_alone in [True, False]:
+            with self.subTest(is_alone), self.assertNoLogs("swim_orchestrator"):
+                received = send(Patch, sent, is_alone=is_alone)
+                self.assertEqual(sent, received)
+                self.assertEqual(sent.model_dump(exclude_unset=True), received.model_dump(exclude_unset=True))
+        stored = JobRequest(handler_of(Patch), Patch(note=None))._message.arguments_json
+        self.assertEqual({"note"}, handler_of(Patch)._parameters.read(stored)["value"].model_fields_set)
+        self.assertEqual(list(Patch.model_fields), list(handler_of(dict)._parameters.read(f'{{"value":{stored}}}')["value"]))
+
+    def test_only_a_python_handler_is_told_which_fields_are_unset(self) -> None:
+        line = self.record("Line", qty=(int, 1))
+        self.assertEqual('{"qty":1,"swim-unset":["qty"]}', JobRequest(handler_of(line), line())._message.arguments_json)
+        self.assertEqual('{"qty":1}', JobRequest("a:b", line())._message.arguments_json)
+        self.assertEqual('{"qty":1}', write_json(line(), "The result"))
+
+    def test_a_closed_input_schema_accepts_the_list_of_unset_fields(self) -> None:
+        class Line(pydantic.BaseModel, extra="forbid"):
+            qty: int = 1
+
+        schema = self.record("Order", lines=list[Line]).model_json_schema()
+        [(_, task)] = handler("a:b", input_schema=schema)(lambda job, lines: None)._declare()
+        self.assertEqual(["qty", "swim-unset"], list(json.loads(task.input_schema_json)["$defs"]["Line"]["properties"]))
+        self.assertEqual(["qty"], list(schema["$defs"]["Line"]["properties"]))
+
+    def test_bytes_are_read_only_if_the_model_declares_base64(self) -> None:
+        attachment = dataclasses.make_dataclass("Attachment", [("data", bytes)])
+        for hint in [bytes, list[bytes] | None, attachment]:
+            with self.subTest(hint), self.assertRaisesRegex(TypeError, r"Mail\.body has bytes.*ser_json_bytes='base64'"):
+                list(handler_of(list[pydantic.create_model("Mail", body=(hint, ...))])._declare())
+        file = self.record("File", data=bytes)
+        mail = pydantic.create_model("Mail", file=(file, ...), key=(pydantic.SecretBytes, ...))
+        sent = mail(file=file(data=b"abcd"), key=b"abcd")
+        self.assertEqual(sent, send(mail, sent))
+        with self.assertRaisesRegex(Mismatch, "data is a string, which is not a valid bytes"):
+            read_json('{"data":"hello"}', file, "value")
 
     def test_a_secret_arrives_and_is_marked(self) -> None:
         user = self.record("User", password=pydantic.SecretStr, keys=list[pydantic.SecretBytes], name=str)
@@ -384,11 +468,14 @@ class ModelTests(DataclassTests):
         class Box(pydantic.BaseModel, Generic[T]):
             item: T
 
+        class Chunks(RootModel[list[bytes]], ser_json_bytes="base64"):
+            pass
+
         for sent in [
             Strict(id=UUID(int=7), at=datetime(2030, 1, 2, tzinfo=UTC), quantity=5),
             Custom(url="https://example.org", body="[1]", data=b"YQ==", day="2030-01-02", price=Decimal("2.5"), more=1),
             Box[Decimal](item=Decimal("0.1")),
-            RootModel[list[bytes]]([b"\xff"]),
+            Chunks([b"\xff"]),
             RootModel[dict[str, date]]({"a": date(2030, 1, 2)}),
         ]:
             with self.subTest(sent), self.assertNoLogs("swim_orchestrator"):
@@ -398,5 +485,5 @@ class ModelTests(DataclassTests):
         inner = self.record("Inner", wait=timedelta | None, data=bytes, price=Decimal, at=datetime, status=Status, level=Numbered)
         outer = self.record("Outer", parts=(list[inner], pydantic.Field(alias="Items")))
         at = datetime(2030, 1, 2, tzinfo=UTC)
-        sent = outer(Items=[inner(wait=timedelta(hours=26), data=b"hello", price="0.1", at=at, status="transit", level=1)])
+        sent = outer(Items=[inner(wait=timedelta(hours=26), data=b"\xfb\xff", price="0.1", at=at, status="transit", level=1)])
         self.assertEqual(sent, handler_of(outer)._parameters.read(sent.model_dump_json(by_alias=True))["value"])

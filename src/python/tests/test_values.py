@@ -14,7 +14,8 @@ from typing import TYPE_CHECKING, Any
 
 from swim_orchestrator import Context, handler
 from swim_orchestrator._documents import fields_of_workflow
-from swim_orchestrator._json_reader import Mismatch, read_json
+from swim_orchestrator._json_reader import read_json
+from swim_orchestrator._json_values import Mismatch
 from swim_orchestrator._json_writer import write_json
 
 if TYPE_CHECKING:

@@ -133,7 +133,7 @@ try:
 except ImportError:
     pass
 else:
-    served["pydantic"] = Records(pydantic.create_model)
+    served["pydantic"] = Records(partial(pydantic.create_model, __config__={"ser_json_bytes": "base64"}))
 
 with Swim() as client:
     threading.Thread(target=answer_commands, args=[client], daemon=True).start()

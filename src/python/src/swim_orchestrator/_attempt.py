@@ -21,9 +21,10 @@ from ._errors import Cancelled, PermanentError, Snooze, TaskError
 from ._executor import Executor
 from ._handler import Handler, Target
 from ._headers import hidden_headers, visible_headers
-from ._json_reader import Mismatch, read_json
+from ._json_reader import read_json
+from ._json_values import Mismatch
 from ._json_writer import write_json
-from ._lost_data import is_plain_json, reject_lost_data
+from ._lost_data import reject_lost_data
 from ._messages import Message
 from ._middleware import Middleware, around
 from ._outbox import Outbox, truncate
@@ -244,7 +245,7 @@ class Attempt:
                 size = sum(len(text.encode()) for text in workflow.values())
             else:
                 if self._handler is not None:
-                    self._check_result(result, self._handler)
+                    reject_lost_data(result, self._handler._parameters.result_hint, "The result")
                 # A secret has passed that check only if the return type declares it, and so the handler has marked it.
                 workflow, output = None, write_json(result, "The result", set())
                 size = len(output.encode())
@@ -261,16 +262,6 @@ class Attempt:
             self._end_with("workflow", workflow)
         else:
             self._end_with("output_json", output)
-
-    def _check_result(self, result: object, handler: Handler[..., Any]) -> None:
-        try:
-            reject_lost_data(result, handler._parameters.result_hint, "The result")
-        except TypeError as error:
-            # An inexact return hint must not fail work that is done. Plain JSON is stored as it is, and a caller that reads it with the
-            # hint gets an error. Masking relies on the hint, however.
-            if not isinstance(error.__context__, Mismatch) or self._has_sensitive_values or not is_plain_json(result):
-                raise
-            _log.warning("The return hint of %s is wrong. %s", handler.name, error)
 
     def _end_with(self, kind: str, value: object) -> None:
         """Chooses the final message. It is sent after the middleware, which can still fail the attempt, and after the span."""

@@ -14,6 +14,7 @@ from ._json_writer import write_json
 from ._messages import Message, WorkerTask
 from ._parameters import Parameters
 from ._sensitive import UNMARKED_RESULT
+from ._unset_fields import allow_unset
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -162,7 +163,7 @@ def handler(
         attempts=attempts,
         timeout_ms=to_milliseconds(timeout or 0, "timeout"),
         heartbeat_timeout_ms=to_milliseconds(heartbeat_timeout or 0, "heartbeat_timeout"),
-        input_schema_json="" if input_schema is None else write_json(input_schema, "input_schema"),
+        input_schema_json="" if input_schema is None else write_json(allow_unset(input_schema), "input_schema"),
         limits={
             "enforce": True,
             "concurrency": concurrency or 0,

@@ -2,11 +2,12 @@
 
 import base64
 import dataclasses
+import functools
 import json
 import math
 import re
 from collections import deque
-from collections.abc import Mapping, Set, ValuesView
+from collections.abc import Mapping, Sequence, Set, ValuesView
 from contextvars import ContextVar
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
@@ -18,6 +19,7 @@ from uuid import UUID
 from . import _models
 from ._enums import stored_form_of
 from ._hints import model_fields_of
+from ._unset_fields import UNSET_MEMBER, unset_in
 
 # A node accepts numbers below 10 to this power, with no digit beyond this many decimal places.
 _MAGNITUDE_MAX = 308
@@ -29,22 +31,28 @@ _quote = json.JSONEncoder(ensure_ascii=False).encode
 # For each secret that has been written, the name of the nearest member around it, or "" until that is known.
 _secrets: ContextVar[list[str] | None] = ContextVar("secrets", default=None)
 
+_lists_unset = ContextVar("lists_unset", default=False)
+
 
 class Fields(dict[str, object]):
     """The members of a record, as opposed to a dictionary that the application has built."""
+
+    # The members that a Pydantic model has got from their defaults.
+    unset: Sequence[str] = ()
 
 
 class _Unwritable(TypeError):
     path = ""
 
 
-def write_json(value: object, name: str, sensitive: set[str] | None = None) -> str:
+def write_json(value: object, name: str, sensitive: set[str] | None = None, lists_unset: bool = False) -> str:
     """Serializes a value. Raises TypeError or ValueError with a message that starts with the name.
 
-    The paths that mask the value's secrets are added to `sensitive`. Without it, a secret is rejected.
+    The paths that mask the value's secrets are added to `sensitive`. Without it, a secret is rejected. If `lists_unset` is True,
+    each Pydantic model gets a member that lists its unset fields.
     """
     secrets: list[str] = []
-    token = _secrets.set(None if sensitive is None else secrets)
+    secrets_token, unset_token = _secrets.set(None if sensitive is None else secrets), _lists_unset.set(lists_unset)
     try:
         text = _write(value)
         if well_formed(text) != text:
@@ -54,7 +62,8 @@ def write_json(value: object, name: str, sensitive: set[str] | None = None) -> s
     except RecursionError:
         raise ValueError(f"{name} contains itself, or is nested too deeply for JSON.") from None
     finally:
-        _secrets.reset(token)
+        _secrets.reset(secrets_token)
+        _lists_unset.reset(unset_token)
     if sensitive is not None and secrets:
         sensitive.update(path if _MARKABLE_NAME.fullmatch(path) else "*" for path in secrets)
     return text
@@ -71,14 +80,23 @@ def members_of(value: Any) -> Mapping[Any, object] | None:
         return value
     if isinstance(value, type):
         return None
-    if dataclasses.is_dataclass(value):
-        return Fields({field.name: getattr(value, field.name) for field in dataclasses.fields(value) if hasattr(value, field.name)})
+    if (names := _dataclass_fields_of(value.__class__)) is not None:
+        return Fields({name: getattr(value, name) for name in names if hasattr(value, name)})
     if isinstance(value, tuple) and hasattr(value, "_fields"):
         return Fields(zip(value._fields, value, strict=True))
     if _models.is_model(type(value)):
         content = _content_of_model(value)
-        return Fields(content) if isinstance(content, Mapping) else None
+        if isinstance(content, Mapping):
+            return content if isinstance(content, Fields) else Fields(content)
     return None
+
+
+@functools.lru_cache(maxsize=1024)
+def _dataclass_fields_of(kind: type) -> dict[str, str] | None:
+    """Returns the name of each field with the JSON that precedes its value, or None for another type than a dataclass."""
+    if issubclass(kind, (Mapping, Enum, str, int, float, Decimal)) or not dataclasses.is_dataclass(kind):
+        return None
+    return {field.name: f"{_quote(field.name)}:" for field in dataclasses.fields(kind)}
 
 
 def _content_of_model(model: Any) -> object:
@@ -88,7 +106,8 @@ def _content_of_model(model: Any) -> object:
     fields = model_fields_of(kind)
     if _models.is_root_model(kind):
         return _dump(model) if fields[0].is_custom else model.root
-    members = {}
+    members = Fields()
+    members.unset = unset_in(model)
     for field in fields:
         declared, value = kind.model_fields[field.attribute], getattr(model, field.attribute)
         if declared.exclude:
@@ -114,10 +133,15 @@ def _dump(model: Any, include: set[str] | None = None) -> Any:
 
 
 def _write(value: Any) -> str:
-    if type(value) is str:
+    kind: Any = type(value)
+    if kind is str:
         return _quote(value)
+    if kind is int or kind is float:
+        return _write_number(value)
     if value is None:
         return "null"
+    if (prefixes := _dataclass_fields_of(kind)) is not None:
+        return _write_dataclass(value, prefixes)
     if isinstance(value, Enum):
         return _write(stored_form_of(value))
     if isinstance(value, str):
@@ -126,7 +150,7 @@ def _write(value: Any) -> str:
         return "true" if value else "false"
     if isinstance(value, int | float | Decimal):
         return _write_number(value)
-    if type(value) is not list and (members := members_of(value)) is not None:
+    if kind is not list and (members := members_of(value)) is not None:
         return _write_object(members)
     if isinstance(value, list | tuple | Set | deque | range | ValuesView):
         items = [_write_member(index, item) for index, item in enumerate(value)]
@@ -147,26 +171,34 @@ def _write(value: Any) -> str:
     raise _Unwritable(f"has the type {type(value).__name__}, which JSON can't represent. Use a dict, a list or a dataclass.")
 
 
+def _write_dataclass(value: object, prefixes: dict[str, str]) -> str:
+    secrets = _secrets.get()
+    return "{" + ",".join([
+        prefix + _write_member(name, getattr(value, name), secrets) for name, prefix in prefixes.items() if hasattr(value, name)
+    ]) + "}"
+
+
 def _write_object(members: Mapping[Any, object]) -> str:
     secrets = _secrets.get()
-    written = {}
-    for key, member in members.items():
-        known = len(secrets) if secrets else 0
-        text = _write_member(key, member)
-        if secrets and len(secrets) > known:
-            secrets[known:] = {path or (key if type(key) is str else "*") for path in secrets[known:]}
-        written[_quote(key) if type(key) is str else _write_key(key)] = text
+    written = {_quote(key) if type(key) is str else _write_key(key): _write_member(key, one, secrets) for key, one in members.items()}
     if len(written) < len(members):
         raise _Unwritable("has two keys that are the same in JSON, such as 1 and '1'. Use keys of one type.")
+    if type(members) is Fields and members.unset and _lists_unset.get():
+        written[_quote(UNSET_MEMBER)] = _write(members.unset)
     return "{" + ",".join([f"{key}:{text}" for key, text in written.items()]) + "}"
 
 
-def _write_member(key: object, value: object) -> str:
+def _write_member(key: object, value: object, secrets: list[str] | None = None) -> str:
+    """Writes an item or a member. A member gives its name to the secrets in it that have none yet."""
+    known = len(secrets) if secrets else 0
     try:
-        return _write(value)
+        text = _write(value)
     except _Unwritable as error:
         error.path = f"[{key!r}]{error.path}"
         raise
+    if secrets and len(secrets) > known:
+        secrets[known:] = {path or (key if type(key) is str else "*") for path in secrets[known:]}
+    return text
 
 
 def _write_key(key: object) -> str:

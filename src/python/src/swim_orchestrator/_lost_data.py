@@ -10,7 +10,8 @@ from typing import Any
 
 from . import _models
 from ._hints import alternatives_of, fields_of
-from ._json_reader import Mismatch, read_json
+from ._json_reader import read_json
+from ._json_values import Mismatch
 from ._json_writer import write_json
 
 _SEQUENCES = (list, tuple, deque, range, KeysView, ValuesView)
@@ -43,14 +44,6 @@ def reject_lost_data(value: object, hint: Any, path: str, may_have_more: bool = 
         raise TypeError(f"{str(error).rstrip('.')}.") from None
     except _Changed as error:
         raise TypeError(f"{path}{error.path} {error}") from None
-
-
-def is_plain_json(value: object) -> bool:
-    """Returns True if a receiver without a type hint certainly gets an equal value."""
-    try:
-        return _is_plain(value, Any)
-    except RecursionError:
-        return False
 
 
 def _is_plain(value: Any, hint: Any) -> bool:

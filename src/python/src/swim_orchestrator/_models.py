@@ -7,6 +7,7 @@ and durations differ from .NET's. Pydantic converts only what has a custom seria
 import importlib
 import typing
 from collections.abc import Iterator
+from datetime import timedelta
 from typing import Any
 
 # What Pydantic writes in place of a secret.
@@ -87,9 +88,9 @@ def computed_names_of(model: Any) -> dict[str, str]:
     return {field.alias or name: name for name, field in model.model_computed_fields.items()} if is_model(model) else {}
 
 
-def read_own_format(value: object, kind: type) -> object:
-    """Reads bytes as text, or a duration in ISO 8601 or seconds. Pydantic writes these forms, and stored jobs have them."""
-    return importlib.import_module("pydantic").TypeAdapter(kind).validate_python(value)
+def read_duration(value: object) -> object:
+    """Reads a duration in ISO 8601 or in seconds."""
+    return importlib.import_module("pydantic").TypeAdapter(timedelta).validate_python(value)
 
 
 def reason_of(error: Any) -> str:

@@ -35,7 +35,7 @@ class JobHandle:
 
     Attributes:
         id: The ID, with which any client can find the job or workflow.
-        namespace: Its namespace. An empty string means the default namespace.
+        namespace: Its namespace, such as "default".
         existing: Whether nothing new was stored, because this job or workflow already had the key.
         key_unconfirmed: Whether no majority could confirm the key, so that the job waits, and is cancelled if another gets the key.
         warnings: The node's warnings about the submission, such as that no worker can run it. They are also logged.
@@ -48,6 +48,10 @@ class JobHandle:
     warnings: tuple[str, ...] = field(default=(), compare=False, repr=False)
     _result_hint: Any = field(default=Any, compare=False, repr=False)
     _client: Any = field(default=None, compare=False, repr=False)
+
+    def __post_init__(self) -> None:
+        # In a request, an empty string stands for the default namespace.
+        object.__setattr__(self, "namespace", self.namespace or "default")
 
 
 J = TypeVar("J", bound=JobHandle)

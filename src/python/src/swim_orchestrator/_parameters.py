@@ -8,13 +8,16 @@ import typing
 from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
 from typing import Any
 
+from ._bytes_in_models import reject_text_bytes
 from ._context import Context
 from ._documents import ChildWorkflow
 from ._hints import Member, alternatives_of, fields_of, hints_in, holds_secret, member_names_in, name_of, resolve, signature_of, unwrap
-from ._json_reader import Mismatch, convert, convert_members, parse_json, reads_in_part, reject_renames
+from ._json_reader import convert
+from ._json_values import Mismatch, parse_json
 from ._json_writer import Fields, members_of
 from ._lost_data import reject_lost_data
 from ._models import computed_names_of, reads_other_members
+from ._record_reader import convert_members, reads_in_part, reject_renames
 from ._unions import reject_ambiguous_union
 
 # The .NET client passes a value that it can't split into arguments under the first name, and marks a null record with the second.
@@ -79,6 +82,7 @@ class Parameters:
         results = [hint for hint in alternatives_of(self._returned) if hint is not ChildWorkflow]
         for hint in hints_in([self.result_hint, *results, self._rest_hint, *(member.hint for member in members)]):
             reject_ambiguous_union(hint, self._name)
+            reject_text_bytes(hint, self._name)
             members += fields_of(hint) or ()
         return members
 
@@ -218,10 +222,10 @@ class Parameters:
             raise Mismatch("the arguments are not a JSON object")
         if self._record_fields is not None:
             return self._read_record(values)
-        named = convert_members(values, self._members, lambda name: f"the argument {name}")
+        named = convert_members(values, self._members, lambda name: f"the argument {name}", convert)
         if self._rest:
             return {name: convert(values[name], self._rest_hint, f"the argument {name}") for name in self._unmatched(values)} | named
-        reject_renames(values, self._members, lambda name: f"the argument {name}")
+        reject_renames(values, self._members, lambda name: f"the argument {name}", convert)
         self._warn_of_ignored(values)
         return named
 

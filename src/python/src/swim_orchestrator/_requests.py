@@ -131,7 +131,7 @@ class JobRequest:
             self._message.handler = handler
         else:
             raise TypeError(f"{handler!r} is not a handler. Pass a name such as 'mail:send', or a function that has @handler.")
-        self._message.arguments_json = write_json(members, "arguments", marks)
+        self._message.arguments_json = write_json(members, "arguments", marks, lists_unset=isinstance(handler, Handler))
         _mark(self._message, marks)
         if has_key_rule(self._message) and not self._message.key:
             raise ValueError("if_key_exists needs a key. Pass the job key that the rule is about.")

@@ -1,0 +1,60 @@
+"""Parses JSON into the values that the readers convert, and defines the readers' errors."""
+
+import json
+from collections.abc import Callable
+from contextvars import ContextVar
+from decimal import Decimal
+from typing import Any, TypeAlias
+
+from ._unset_fields import UNSET_MEMBER, take_unset
+
+# Converts a parsed value, given its hint and its path. The readers of unions and records call it for their parts.
+Convert: TypeAlias = Callable[[Any, Any, str], Any]
+
+# True while reading a field of a model, which can be stored in Pydantic's own format.
+is_in_model = ContextVar("is_in_model", default=False)
+
+
+class Mismatch(ValueError):
+    """A JSON value doesn't match its type hint. The message never quotes the value, which may be a secret."""
+
+
+class Ambiguous(Mismatch):
+    """A JSON value has several meanings, so that nothing else may try to read it."""
+
+
+def parse_json(text: str) -> Any:
+    """Parses JSON for `convert`. Fractions keep all of their digits until their type is known."""
+    return json.loads(text, parse_float=Decimal, object_hook=take_unset if UNSET_MEMBER in text else None)
+
+
+def expect(value: Any, *kinds: type) -> Any:
+    """Returns the value, or raises TypeError if it has none of these JSON types."""
+    if _json_type_of(value) not in kinds:
+        raise TypeError
+    return value
+
+
+def plain(value: Any) -> Any:
+    """Converts a value that has no hint."""
+    if isinstance(value, dict):
+        return {key: plain(item) for key, item in value.items()}
+    if isinstance(value, list):
+        return [plain(item) for item in value]
+    return read_fraction(str(value)) if isinstance(value, Decimal) else value
+
+
+def read_fraction(text: str) -> float | Decimal:
+    """Reads a number that has no hint. It is a float, unless that would lose digits."""
+    number = float(text)
+    return number if len(text) <= 15 or repr(number) == text or Decimal(repr(number)) == Decimal(text) else Decimal(text)
+
+
+def describe(value: object) -> str:
+    """Names the JSON type of a value for an error message."""
+    names = {type(None): "null", bool: "a boolean", str: "a string", list: "an array", dict: "an object"}
+    return names.get(_json_type_of(value), "a number")
+
+
+def _json_type_of(value: object) -> type:
+    return dict if isinstance(value, dict) else type(value)
