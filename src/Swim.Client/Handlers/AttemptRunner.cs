@@ -295,7 +295,7 @@ internal sealed class AttemptRunner(
             if (!writing.IsCompleted) turn?.Dispose();
             await writing.ConfigureAwait(false);
             if (lease is not null) _largeResults.OnSerialized(task, json.Length, lease);
-            return _json.TextOf(json.ToArray());
+            return Encoding.UTF8.GetString(json.ToArray());
         }
         catch (IOException) when (json.IsFull)
         {

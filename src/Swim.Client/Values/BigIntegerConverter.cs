@@ -11,6 +11,9 @@ namespace Swim.Client.Values;
 /// </summary>
 internal sealed class BigIntegerConverter : JsonConverter<BigInteger>
 {
+    // A node accepts every integer below 10 to this power.
+    private const int MagnitudeMax = 308;
+
     public override BigInteger Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         Parse(reader.TokenType == JsonTokenType.String ? reader.GetString() : JsonElement.ParseValue(ref reader).GetRawText());
 
@@ -20,7 +23,7 @@ internal sealed class BigIntegerConverter : JsonConverter<BigInteger>
     public override void Write(Utf8JsonWriter writer, BigInteger value, JsonSerializerOptions options)
     {
         var digits = value.ToString(CultureInfo.InvariantCulture);
-        if (digits.Length < NumberRange.MagnitudeMax) writer.WriteRawValue(digits);
+        if (digits.Length < MagnitudeMax) writer.WriteRawValue(digits);
         else writer.WriteStringValue(digits);
     }
 

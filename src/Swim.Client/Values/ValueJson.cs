@@ -90,7 +90,7 @@ internal sealed class ValueJson
         using var scope = WriteScope.BeginOnThread();
         try
         {
-            var written = ForNode(_writer.Write(value, _writing.GetTypeInfo(type)), Options);
+            var written = AsValidUtf8(_writer.Write(value, _writing.GetTypeInfo(type)));
             return _converters?.FindInSent(value, type, written) is { } change ? throw new ArgumentException(change) : written;
         }
         catch (LostDataException lost)
@@ -114,12 +114,6 @@ internal sealed class ValueJson
         WriteScope.BeginInFlow();
         await JsonSerializer.SerializeAsync(target, value, _writing.GetTypeInfo(type), cancel).ConfigureAwait(false);
     }
-
-    /// <summary>Converts serialized bytes into text that a node accepts.</summary>
-    public string TextOf(byte[] written) => TextOf(written, Options);
-
-    /// <inheritdoc cref="TextOf(byte[])"/>
-    public static string TextOf(byte[] written, JsonSerializerOptions json) => Encoding.UTF8.GetString(ForNode(written, json));
 
     /// <summary>Deserializes a stored value, such as a result or a checkpoint.</summary>
     /// <exception cref="JsonException">The JSON doesn't fit the type, or one of its members seems to have been renamed.</exception>
@@ -175,13 +169,9 @@ internal sealed class ValueJson
         }
     }
 
-    // Makes the JSON acceptable to a node. A converter can write raw bytes that aren't UTF-8, which decoding replaces. Numbers that are out
-    // of range are quoted if the options can read them back.
-    private static byte[] ForNode(byte[] written, JsonSerializerOptions json)
-    {
-        if (!Utf8.IsValid(written)) written = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(written));
-        return json.NumberHandling.HasFlag(JsonNumberHandling.AllowReadingFromString) ? NumberRange.QuoteExtremes(written) : written;
-    }
+    // A converter can write raw bytes that aren't UTF-8, which a node would reject. Decoding replaces them.
+    private static byte[] AsValidUtf8(byte[] written) =>
+        Utf8.IsValid(written) ? written : Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(written));
 
     // Swim's converters come last, so that the application's converters take precedence.
     private static JsonSerializerOptions WithAdditions(JsonSerializerOptions appOptions)

@@ -58,7 +58,8 @@ internal sealed class CommandRelay(TurnContext turn, CellStore store, NotFoundPo
     /// </summary>
     public void OnCommand(long commandId, BucketCommand command)
     {
-        if (LevelRequirements.CheckActive(command.RequiredLevel, store.System.Level.Value) is { } rejection)
+        var level = store.System.Level.Value;
+        if ((LevelRequirements.CheckActive(command.RequiredLevel, level) ?? ExtremeNumberGate.Check(command, level)) is { } rejection)
         {
             turn.Outbox.Add(new Answer(commandId, rejection));
             return;

@@ -164,7 +164,7 @@ internal sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCor
     /// <summary>Handles the outcome of an attempt that this node started.</summary>
     public void OnTaskFinished(Now now, AttemptId attempt, AttemptOutcome outcome)
     {
-        scheduler.OnTaskFinished(now, attempt, outcome, _schedulerOutbox);
+        scheduler.OnTaskFinished(now, attempt, ExtremeNumberGate.Filter(outcome, replica.ClusterLevel), _schedulerOutbox);
         AfterScheduler(now);
     }
 
@@ -175,7 +175,7 @@ internal sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCor
     /// <summary>Handles a worker's message on the given connection. Replies are <see cref="WorkerOutput"/>s.</summary>
     public void OnWorker(Now now, long connection, WorkerInput input)
     {
-        scheduler.OnWorker(replica.SharedTime(now), connection, input, _schedulerOutbox);
+        scheduler.OnWorker(replica.SharedTime(now), connection, ExtremeNumberGate.Filter(input, replica.ClusterLevel), _schedulerOutbox);
         AfterScheduler(now);
     }
 

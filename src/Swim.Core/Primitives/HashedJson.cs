@@ -10,9 +10,6 @@ namespace Swim.Core.Primitives;
 /// </summary>
 internal static class HashedJson
 {
-    private static readonly SearchValues<byte> TokenStarts = SearchValues.Create("\"-0123456789"u8);
-    private static readonly SearchValues<byte> NumberCharacters = SearchValues.Create("+-.0123456789Ee"u8);
-
     /// <summary>
     /// Returns the bytes to hash, which are <paramref name="canonical"/> itself if no number changes. Input that isn't valid JSON is
     /// tolerated.
@@ -20,20 +17,14 @@ internal static class HashedJson
     public static ReadOnlySpan<byte> Of(ReadOnlySpan<byte> canonical)
     {
         ArrayBufferWriter<byte>? rewritten = null;
-        var (copiedUpTo, offset) = (0, 0);
-        while (canonical[offset..].IndexOfAny(TokenStarts) is >= 0 and var next)
+        var copiedUpTo = 0;
+        for (var offset = 0; JsonNumberScanner.FindNext(canonical, ref offset) is > 0 and var length; offset += length)
         {
-            offset += next;
-            var length = canonical[offset] == '"' ? StringLength(canonical[offset..]) : NumberLength(canonical[offset..]);
-            if (canonical[offset] != '"' && Normalize(canonical.Slice(offset, length)) is { } number)
-            {
-                rewritten ??= new ArrayBufferWriter<byte>(canonical.Length);
-                rewritten.Write(canonical[copiedUpTo..offset]);
-                Encoding.ASCII.GetBytes(number, rewritten);
-                copiedUpTo = offset + length;
-            }
-
-            offset += length;
+            if (Normalize(canonical.Slice(offset, length)) is not { } number) continue;
+            rewritten ??= new ArrayBufferWriter<byte>(canonical.Length);
+            rewritten.Write(canonical[copiedUpTo..offset]);
+            Encoding.ASCII.GetBytes(number, rewritten);
+            copiedUpTo = offset + length;
         }
 
         if (rewritten is null) return canonical;
@@ -53,19 +44,4 @@ internal static class HashedJson
     private static bool MayChange(ReadOnlySpan<byte> digits) =>
         digits.StartsWith("0.000000"u8) || (digits.Length > JsonNumber.CanonicalDigitsMax
             && digits.IndexOfAny((byte)'.', (byte)'e') is < 0 or > JsonNumber.CanonicalDigitsMax);
-
-    private static int NumberLength(ReadOnlySpan<byte> text) =>
-        text.IndexOfAnyExcept(NumberCharacters) is >= 0 and var end ? end : text.Length;
-
-    private static int StringLength(ReadOnlySpan<byte> text)
-    {
-        for (var offset = 1; text[offset..].IndexOfAny((byte)'"', (byte)'\\') is >= 0 and var next;)
-        {
-            offset += next;
-            if (text[offset] == '"') return offset + 1;
-            offset = Math.Min(offset + 2, text.Length);
-        }
-
-        return text.Length;
-    }
 }

@@ -18,11 +18,15 @@ internal readonly record struct JsonNumber
 
     /// <summary>
     /// A value's magnitude must be less than 10 to this power, and its last digit must not be finer than 10 to the negative of this power.
+    /// The exception is a double near the limits of its range. See <see cref="IsExtreme"/>.
     /// </summary>
     public const int MagnitudeMax = 308;
 
     // The most digits before the decimal point that canonical text has without an exponent.
     internal const int CanonicalDigitsMax = 21;
+
+    // This many digits identify every double.
+    private const int DoubleDigitsMax = 17;
 
     private JsonNumber(BigInteger coefficient, int exponent) => (Coefficient, Exponent) = (coefficient, exponent);
 
@@ -37,6 +41,12 @@ internal readonly record struct JsonNumber
 
     /// <summary>True if the number has no fractional part.</summary>
     public bool IsInteger => Exponent >= 0;
+
+    /// <summary>
+    /// True if the number exceeds <see cref="MagnitudeMax"/>, as <see cref="double.MaxValue"/> and <see cref="double.Epsilon"/> do. A node
+    /// below <see cref="ClusterVersion.V7"/> can't parse it.
+    /// </summary>
+    public bool IsExtreme => ExceedsMagnitude(DigitsOf(Coefficient), Exponent);
 
     /// <summary>Parses a number in JSON syntax. Returns false if <paramref name="text"/> is invalid, too long or out of range.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out JsonNumber number)
@@ -59,7 +69,7 @@ internal readonly record struct JsonNumber
             BigInteger.Parse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture), exponent - fractionDigits, out number);
     }
 
-    /// <summary>Computes the exact sum. Returns false if it exceeds <see cref="MagnitudeMax"/> or has too many digits.</summary>
+    /// <summary>Computes the exact sum. Returns false if it is out of range or has too many digits.</summary>
     public static bool TryAdd(JsonNumber left, JsonNumber right, out JsonNumber sum)
     {
         var exponent = Math.Min(left.Exponent, right.Exponent);
@@ -149,11 +159,15 @@ internal readonly record struct JsonNumber
             if (!remainder.IsZero) break;
             (coefficient, exponent) = (quotient, exponent + 1);
         }
-        var digits = BigInteger.Abs(coefficient).ToString(CultureInfo.InvariantCulture).Length;
-        if (digits > DigitsMax || digits + exponent > MagnitudeMax || exponent < -MagnitudeMax) return false;
-        number = new JsonNumber(coefficient, exponent);
+        var (digits, value) = (DigitsOf(coefficient), new JsonNumber(coefficient, exponent));
+        if (ExceedsMagnitude(digits, exponent) ? digits > DoubleDigitsMax || !value.IsInRangeOfDouble() : digits > DigitsMax) return false;
+        number = value;
         return true;
     }
+
+    private static int DigitsOf(BigInteger coefficient) => BigInteger.Abs(coefficient).ToString(CultureInfo.InvariantCulture).Length;
+
+    private static bool ExceedsMagnitude(int digits, int exponent) => digits + exponent > MagnitudeMax || exponent < -MagnitudeMax;
 
     private static bool TryParseExponent(ReadOnlySpan<char> text, out int exponent)
     {
@@ -173,6 +187,9 @@ internal readonly record struct JsonNumber
         var end = text.IndexOfAnyExceptInRange('0', '9');
         return end < 0 ? text.Length : end;
     }
+
+    private bool IsInRangeOfDouble() =>
+        Math.Abs(double.Parse(ToString(), NumberStyles.Float, CultureInfo.InvariantCulture)) is > 0 and <= double.MaxValue;
 
     // Returns the coefficient that this value has at a lower or equal exponent.
     private BigInteger Scale(int exponent) => Coefficient * BigInteger.Pow(10, Exponent - exponent);

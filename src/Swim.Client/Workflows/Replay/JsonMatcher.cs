@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using Swim.Client.Values;
 using Swim.Client.Workflows.Calls;
@@ -20,7 +21,7 @@ internal static class JsonMatcher
         JsonValueKind.Object =>
             MembersOf(value).Aggregate(1, static (sum, member) => sum + HashCode.Combine(member.Name, HashOf(member.Value))),
         JsonValueKind.Array => value.EnumerateArray().Aggregate(2, static (hash, item) => HashCode.Combine(hash, HashOf(item))),
-        JsonValueKind.String => HashCode.Combine(value.GetString()),
+        JsonValueKind.String => QuotedDouble(value)?.GetHashCode() ?? HashCode.Combine(value.GetString()),
         JsonValueKind.Number => value.TryGetDouble(out var number) ? number.GetHashCode() : 0,
         var kind => (int)kind,
     };
@@ -42,8 +43,15 @@ internal static class JsonMatcher
         (JsonValueKind.Array, JsonValueKind.Array) => replayed.GetArrayLength() == stored.GetArrayLength()
             ? CompareArrays(replayed, stored)
             : "",
+        (JsonValueKind.Number, JsonValueKind.String) =>
+            replayed.TryGetDouble(out var number) && number.Equals(QuotedDouble(stored)) ? null : "",
         _ => JsonElement.DeepEquals(replayed, stored) || WasStoredWithoutData(replayed, stored) ? null : "",
     };
+
+    // Journals from before 0.8 have a double near the limits of its range as a string, such as "5E-324".
+    private static double? QuotedDouble(JsonElement text) =>
+        double.TryParse(text.GetString(), NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+        && Math.Abs(number) is >= 1e308 or (> 0 and < 1e-290) ? number : null;
 
     // Journals from before 0.6 have a Newtonsoft.Json token as nested empty arrays, and a StringBuilder as its length and capacities.
     private static bool WasStoredWithoutData(JsonElement replayed, JsonElement stored) => stored.ValueKind switch

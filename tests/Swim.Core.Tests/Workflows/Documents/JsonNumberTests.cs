@@ -65,11 +65,27 @@ public sealed class JsonNumberTests
     [InlineData("1 ")]
     [InlineData("0x1")]
     [InlineData("NaN")]
-    [InlineData("1e308")]
+    [InlineData("1.7976931348623159e308")]
+    [InlineData("1.00000000000000001e308")]
     [InlineData("1e999999999")]
     [InlineData("1e99999999999")]
-    [InlineData("1e-309")]
+    [InlineData("2e-324")]
+    [InlineData("1e-999999999")]
     public void What_is_no_number_or_out_of_range_is_refused(string text) => Assert.False(JsonNumber.TryParse(text, out _));
+
+    [Theory]
+    [InlineData("1.7976931348623157E+308", "1.7976931348623157e+308", true)]
+    [InlineData("-1e308", "-1e+308", true)]
+    [InlineData("5E-324", "5e-324", true)]
+    [InlineData("4.9406564584124654E-324", "4.9406564584124654e-324", true)]
+    [InlineData("1.2345678901234567e-295", "1.2345678901234567e-295", true)]
+    [InlineData("9.999999999999999e307", "9.999999999999999e+307", false)]
+    [InlineData("1e-308", "1e-308", false)]
+    public void Every_finite_double_is_accepted(string text, string canonical, bool isExtreme)
+    {
+        Assert.True(JsonNumber.TryParse(text, out var number));
+        Assert.Equal((canonical, isExtreme), (number.ToString(), number.IsExtreme));
+    }
 
     [Fact]
     public void A_number_longer_than_the_limit_is_refused()

@@ -60,7 +60,7 @@ internal static class BuiltinTools
             ArgumentTypeChecker.TryNumber(value, out var number);
             if (!JsonNumber.TryAdd(total, number, out total))
                 return ToolOutcome.Failed(Overflow,
-                    $"The sum has more than {JsonNumber.DigitsMax} digits or reaches 1e{JsonNumber.MagnitudeMax}: sum smaller numbers.");
+                    $"The sum has more than {JsonNumber.DigitsMax} digits or is out of range: sum smaller numbers.");
         }
         // The result uses an exponent only if one of the values did.
         var hasExponent = values.Any(static value => value!.ToJsonString().AsSpan().ContainsAny('e', 'E'));
