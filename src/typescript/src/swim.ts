@@ -12,6 +12,7 @@ import { jobRequest, workflowRequest } from './client/requests.js';
 import { Results } from './client/results.js';
 import { getDetails, retry, type Scope } from './client/runs.js';
 import { Schedules } from './client/schedules.js';
+import { inSubmissionSpan } from './client/span.js';
 import { SwimError } from './errors.js';
 import { WorkflowState, type SubmitWorkflowResponse } from './generated/swim/v1/workflows_pb.js';
 import { readSettings, type Settings, type SwimOptions } from './settings.js';
@@ -75,7 +76,8 @@ export class Swim {
   async enqueue(handler: Handler | string, args?: unknown, options: EnqueueOptions = {}): Promise<Job> {
     const request = jobRequest(handler, args, options, this.#settings.namespace);
     const send = () => this.#failover.call((workflows, call) => workflows.enqueueJob(request, call), options.signal);
-    return this.#jobOf(await sendInOrder(request, send), request.namespace, !request.keyIsGenerated);
+    return inSubmissionSpan([request.handler], async () =>
+      this.#jobOf(await sendInOrder(request, send), request.namespace, !request.keyIsGenerated));
   }
 
   /**
@@ -91,18 +93,22 @@ export class Swim {
       checkOptions<object>('A job of enqueueMany', job, JOB_REQUEST);
       return { request: jobRequest(job.handler, job.args, job.options ?? {}, this.#namespaceOf(options)) };
     });
-    await sendBatch(this.#failover, entries, options.signal);
-    const results = entries.map(({ request, outcome = new SwimError('INTERNAL', 'The job was not sent.') }) =>
-      outcome instanceof SwimError ? outcome : this.#jobOf<Received<Result>>(outcome, request.namespace, !request.keyIsGenerated));
-    if (results.every((result) => result instanceof Job)) return results;
-    throw new BatchError(results);
+    if (entries.length === 0) return [];
+    return inSubmissionSpan(entries.map(({ request }) => request.handler), async () => {
+      await sendBatch(this.#failover, entries, options.signal);
+      const results = entries.map(({ request, outcome = new SwimError('INTERNAL', 'The job was not sent.') }) =>
+        outcome instanceof SwimError ? outcome : this.#jobOf<Received<Result>>(outcome, request.namespace, !request.keyIsGenerated));
+      if (results.every((result) => result instanceof Job)) return results;
+      throw new BatchError(results);
+    });
   }
 
   /** Stores a workflow. The document is YAML or JSON text, or an object with the same fields. */
   async submit<Result = unknown>(document: string | object, options: SubmitOptions = {}): Promise<Job<Received<Result>>> {
     const request = workflowRequest(document, options, this.#settings.namespace);
     const send = () => this.#failover.call((workflows, call) => workflows.submitWorkflow(request, call), options.signal);
-    return this.#jobOf(await sendInOrder(request, send), request.namespace, options.key !== undefined);
+    return inSubmissionSpan([], async () =>
+      this.#jobOf<Received<Result>>(await sendInOrder(request, send), request.namespace, options.key !== undefined));
   }
 
   /**

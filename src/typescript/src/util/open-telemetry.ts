@@ -35,15 +35,29 @@ export interface Trace {
 }
 
 export const SPAN_KEY = Symbol.for('OpenTelemetry Context Key SPAN');
+export const SPAN_KIND_PRODUCER = 3;
 export const SPAN_KIND_CONSUMER = 4;
-export const STATUS_ERROR = 2;
 
+const STATUS_ERROR = 2;
 const PROVIDERS_KEY = Symbol.for('opentelemetry.js.api.1');
 const TRACEPARENT = /^00-(?!0{32})([\da-f]{32})-(?!0{16})([\da-f]{16})-([\da-f]{2})$/;
 
 /** Returns the providers that the application has registered, or undefined if it doesn't use OpenTelemetry. */
 export function providers(): Providers | undefined {
   return (globalThis as Record<symbol, Providers | undefined>)[PROVIDERS_KEY];
+}
+
+/** Ends a span, and marks it as failed if there is an error. The work has had its effect, so a broken span processor only warns. */
+export function endSpan(span: Span, error?: { readonly code: string; readonly message: string | undefined }): void {
+  try {
+    if (error) {
+      span.setStatus({ code: STATUS_ERROR, message: error.message });
+      span.setAttribute('error.type', error.code);
+    }
+    span.end();
+  } catch (cause) {
+    process.emitWarning(`A span could not be ended: ${String(cause)}`);
+  }
 }
 
 /** Returns the trace context of the active span, if there is a valid one. */

@@ -1,5 +1,5 @@
 import type { Assignment } from '../generated/swim/v1/workers_pb.js';
-import { providers, remoteContext, SPAN_KEY, SPAN_KIND_CONSUMER, STATUS_ERROR, type Span } from '../util/open-telemetry.js';
+import { endSpan, providers, remoteContext, SPAN_KEY, SPAN_KIND_CONSUMER } from '../util/open-telemetry.js';
 import type { Outcome } from './messages.js';
 
 /** Runs an attempt in a span that continues the submitter's trace, if the application uses OpenTelemetry. */
@@ -21,20 +21,8 @@ export function inSpan(task: Assignment, hasSensitiveValues: boolean, run: () =>
   const parent = remoteContext(task);
   const span = trace.getTracer('Swim').startSpan(task.tool, { kind: SPAN_KIND_CONSUMER, attributes }, parent);
   return (context ? context.with(parent.setValue(SPAN_KEY, span), run) : run()).then((outcome) => {
-    end(span, outcome, hasSensitiveValues);
+    const failure = outcome.case === 'failure' && !outcome.value.snooze ? outcome.value : undefined;
+    endSpan(span, failure && { code: failure.code ?? '', message: hasSensitiveValues ? undefined : failure.message });
     return outcome;
   });
-}
-
-function end(span: Span, outcome: Outcome, hasSensitiveValues: boolean): void {
-  try {
-    if (outcome.case === 'failure' && !outcome.value.snooze) {
-      span.setStatus({ code: STATUS_ERROR, message: hasSensitiveValues ? undefined : outcome.value.message });
-      span.setAttribute('error.type', outcome.value.code ?? '');
-    }
-    span.end();
-  } catch (error) {
-    // The handler has had its effect, so a broken span processor must not change the outcome.
-    process.emitWarning(`The span of an attempt could not be ended: ${String(error)}`);
-  }
 }
