@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runInNewContext } from 'node:vm';
-import { parseArguments, parseJson, toArgumentsJson, toJson } from '../dist/util/json.js';
+import { parseArguments, parseJson, toArgumentsJson, toCheckpointJson, toJson } from '../dist/util/json.js';
 import { ExactDecimal } from '../dist/util/numbers.js';
 
 test('a number is read as a number only if it has that value and is written back with it', () => {
@@ -9,6 +9,9 @@ test('a number is read as a number only if it has that value and is written back
     ['9007199254740991', 9007199254740991],
     ['10000000000000000', 1e16],
     ['1e+30', 1e30],
+    ['1.7976931348623157e+308', Number.MAX_VALUE],
+    ['5e-324', Number.MIN_VALUE],
+    ['4.9406564584124654e-324', new ExactDecimal('4.9406564584124654e-324')],
     ['0.12345678901234568', 0.12345678901234568],
     ['-9007199254740993', -9007199254740993n],
     ['1152921504606846976', 2n ** 60n],
@@ -21,6 +24,8 @@ test('a number is read as a number only if it has that value and is written back
   ];
   for (const [json, value] of cases) {
     assert.deepEqual(parseJson(`["€",${json},"é"]`), ['€', value, 'é']);
+    assert.deepEqual(parseJson(json), value);
+    assert.deepEqual(parseJson(`{"0000000000000000.1 ": 0.30000000000000004, "a": ${json}\n}`).a, value);
     assert.equal(toJson(['€', value, 'é']), `["€",${json},"é"]`);
   }
   assert.deepEqual(parseJson('[1.50000000000000000000,1E+30,0.00000000000000000000,1e400]'), [1.5, 1e30, 0, new ExactDecimal('1e400')]);
@@ -46,7 +51,7 @@ test('every double arrives as itself, unless it is rejected', () => {
       try {
         json = toArgumentsJson(value, true);
       } catch (error) {
-        assert.ok(exponent < -292 || exponent === 308 || (exponent >= 16 && exponent <= 20), `${value}: ${error.message}`);
+        assert.ok(exponent >= 16 && exponent <= 20, `${value}: ${error.message}`);
         continue;
       }
       assert.equal(parseArguments(json), value);
@@ -65,17 +70,34 @@ test('values that JSON lacks are written as the .NET client writes them, unless 
     [new Uint8Array([104, 105]), 'aGk='],
     [new URL('a:b'), 'a:b'],
     [new Date(0), '1970-01-01T00:00:00.000Z'],
-    [NaN, 'NaN'],
-    [-Infinity, '-Infinity'],
-    [Number.MAX_VALUE, '1.7976931348623157e+308'],
-    [Number.MIN_VALUE, '5e-324'],
-    [10n ** 308n, `1${'0'.repeat(308)}`],
   ];
   for (const [value, text] of cases) {
     assert.equal(toArgumentsJson({ value }), `{"value":"${text}"}`);
     assert.throws(() => toArgumentsJson({ value }, true), /'value' cannot be written/);
+    assert.throws(() => toCheckpointJson({ value }), /'value' cannot be written/);
   }
   assert.equal(toJson(undefined), 'null');
+});
+
+test('a number that JSON or a node lacks is rejected with its path, whoever receives it', () => {
+  for (const price of [NaN, Infinity, -Infinity, 10n ** 309n, new ExactDecimal('1e-400'), { toJSON: () => NaN }]) {
+    for (const write of [toJson, toArgumentsJson, toCheckpointJson]) {
+      assert.throws(() => write({ lines: [{}, { price }] }), { name: 'TypeError', message: /^'lines\[1\]\.price' cannot be written/ });
+    }
+  }
+});
+
+test('a checkpoint is read back with the same types, or is rejected', () => {
+  const checkpoint = { id: 2n ** 63n - 1n, total: new ExactDecimal('33.333333333333333333'), lowest: Number.MAX_VALUE };
+  assert.deepEqual(parseJson(toCheckpointJson(checkpoint)), checkpoint);
+  for (const id of [5n, new ExactDecimal('1.5')]) assert.throws(() => toCheckpointJson({ id }), /'id'.*another type of number/);
+});
+
+test('converting a member leaves the original unchanged, and calls toJSON once with its key', () => {
+  const keys = [];
+  const value = { list: [1, { id: 1n }], ['__proto__']: new Date(0), own: { toJSON: (key) => ({ calls: keys.push(key), id: 2n }) } };
+  assert.equal(toJson(value), '{"list":[1,{"id":1}],"__proto__":"1970-01-01T00:00:00.000Z","own":{"calls":1,"id":2}}');
+  assert.deepEqual([value.list, keys], [[1, { id: 1n }], ['own']]);
 });
 
 test('plain data is accepted wherever it comes from', () => {
@@ -89,9 +111,13 @@ test('values that would lose their data are rejected', () => {
   assert.throws(() => toJson({ users: new Map() }), /'users'.*Map/);
   assert.throws(() => toJson({ user: Promise.resolve() }), /'user'.*Await it/);
   assert.throws(() => toJson(() => 1), /function/);
-  assert.throws(() => toJson([1, undefined]), /'1'.*undefined/);
-  assert.throws(() => toJson(new Array(1)), /'0'.*undefined/);
+  assert.throws(() => toJson([1, undefined]), /'\[1\]'.*undefined/);
+  assert.throws(() => toJson(new Array(1)), /'\[0\]'.*undefined/);
   assert.throws(() => toJson({ '\ud83d': 1 }), /surrogate/);
+
+  const cycle = { children: [] };
+  cycle.children.push(cycle, cycle);
+  assert.throws(() => toJson(cycle), { name: 'TypeError', message: /circular/ });
 
   const balances = new WeakMap();
   class Account { id = 1; get balance() { return balances.get(this); } }

@@ -62,6 +62,8 @@ same<string | null>()(await resultOf(maybe)) satisfies true;
 same<string>()(await swim.result<Date>('id')) satisfies true;
 same<string | undefined>()(await (await swim.find<Date>('key'))?.result()) satisfies true;
 same<string>()(await (await swim.schedules.trigger<Date>('name')).result()) satisfies true;
+// @ts-expect-error A checkpoint has no type until the handler checks it.
+handler('a:b', (_: void, job): Date => job.checkpoint);
 (await resultOf(tree)) satisfies Tree;
 (await swim.result<Json>('id')) satisfies typeof json;
 (await resultOf(await swim.enqueue('a:b'))).id satisfies string;

@@ -13,12 +13,15 @@ public sealed class ValueTests(ValueCluster cluster, ITestOutputHelper output) :
     private const string Equal = "equal", NotSent = "NOT_SENT", InvalidResult = "INVALID_RESULT";
 
     // Nothing would convert a string back for a TypeScript handler, so the TypeScript client doesn't send it one in place of the value.
-    private static readonly Rejection WouldStayAString = new(TypeScript, TypeScript, NotSent, Equal);
+    private static readonly Deviation WouldStayAString = new(TypeScript, TypeScript, NotSent, Equal);
+
+    // C# and Python write NaN and the infinities as strings, which TypeScript wouldn't convert back.
+    private static readonly Deviation NotInJson = new(TypeScript, null, NotSent, InvalidResult);
 
     private static readonly Row[] Table =
     [
         new("text"), // Quotes, a backslash, an emoji and $INPUT
-        new("surrogate", new Rejection(null, null, NotSent, InvalidResult)), // Half of a surrogate pair
+        new("surrogate", new Deviation(null, null, NotSent, InvalidResult)), // Half of a surrogate pair
         new("flag"), // false
         new("integer"), // -42
         new("int64"), // 2^63 - 1
@@ -26,9 +29,10 @@ public sealed class ValueTests(ValueCluster cluster, ITestOutputHelper output) :
         new("real"), // The double 0.1 + 0.2
         new("round"), // The double 1e16, which a node stores like an integer
         new("tiny"), // The double 1.5e-200
-        new("extreme", WouldStayAString), // The largest double
-        new("infinity", WouldStayAString),
-        new("nan", WouldStayAString),
+        new("extreme"), // The largest double
+        new("least"), // The smallest positive double
+        new("infinity", NotInJson, InTypeScript(null, "-Infinity")),
+        new("nan", NotInJson, InTypeScript(null, "NaN")),
         new("price"), // The decimal 19.99
         new("prorated"), // The decimal 10.962258064516129032258064516
         new("binary", WouldStayAString), // Bytes that aren't UTF-8
@@ -38,7 +42,8 @@ public sealed class ValueTests(ValueCluster cluster, ITestOutputHelper output) :
         new("duration"), // 1 day, 2 hours, 3 minutes and 4 seconds
         new("uuid"),
         new("color"), // An enum with string values in Python and TypeScript
-        new("urgency"), // An enum whose members are numbered from 0 in C#, and from 1 in Python
+        // An enum whose members are numbered from 0 in C#, and from 1 in Python. C# and TypeScript spell the name "Normal".
+        new("urgency", InTypeScript(Python, "NORMAL"), InTypeScript(Pydantic, "NORMAL")),
         new("payment"), // The second alternative of a union, which has all members of the first
         new("order"), // Records in a list in a record, with a decimal, an enum and a null
         new("stock"), // A dictionary with integer keys
@@ -53,6 +58,9 @@ public sealed class ValueTests(ValueCluster cluster, ITestOutputHelper output) :
     [AllLanguagesFact(NeedsPydantic = true)]
     public Task A_value_in_a_Pydantic_model_arrives_equal_or_is_rejected() => CheckAsync(withPydantic: true);
 
+    private static Deviation InTypeScript(string? sender, string text) =>
+        new(sender, TypeScript, $"the value '{text}'", $"the value '{text}'");
+
     private static async Task<List<string>> FindFaultsAsync(TestProgram caller, IEnumerable<(string From, string To)> pairs)
     {
         var faults = new List<string>();
@@ -62,12 +70,12 @@ public sealed class ValueTests(ValueCluster cluster, ITestOutputHelper output) :
             foreach (var (index, row) in Table.Index())
             {
                 var reply = replies[index]!;
-                Check($"argument from {from} to {to}", row.RejectionOf(from, to)?.Argument, (string?)reply["argument"]);
-                Check($"result from {to} to {from}", row.RejectionOf(to, from)?.Result, (string?)reply["result"]);
+                Check($"argument from {from} to {to}", row.DeviationOf(from, to)?.Argument, (string?)reply["argument"]);
+                Check($"result from {to} to {from}", row.DeviationOf(to, from)?.Result, (string?)reply["result"]);
 
-                void Check(string cell, string? rejection, string? outcome)
+                void Check(string cell, string? deviation, string? outcome)
                 {
-                    if (outcome != (rejection ?? Equal)) faults.Add($"{row.Name}, {cell}: expected {rejection ?? Equal}, got {outcome}");
+                    if (outcome != (deviation ?? Equal)) faults.Add($"{row.Name}, {cell}: expected {deviation ?? Equal}, got {outcome}");
                 }
             }
         }
@@ -95,13 +103,13 @@ public sealed class ValueTests(ValueCluster cluster, ITestOutputHelper output) :
         }
     }
 
-    /// <summary>A member of the programs' record. It must arrive equal in every cell that no rejection names.</summary>
-    private sealed record Row(string Name, params Rejection[] Rejections)
+    /// <summary>A member of the programs' record. It must arrive equal in every cell that no deviation names.</summary>
+    private sealed record Row(string Name, params Deviation[] Deviations)
     {
-        public Rejection? RejectionOf(string sender, string receiver) => Array.Find(
-            Rejections, rejection => (rejection.Sender ?? sender) == sender && (rejection.Receiver ?? receiver) == receiver);
+        public Deviation? DeviationOf(string sender, string receiver) => Array.Find(
+            Deviations, deviation => (deviation.Sender ?? sender) == sender && (deviation.Receiver ?? receiver) == receiver);
     }
 
     /// <summary>The outcomes of a value as an argument and as a result. A null pool stands for every pool.</summary>
-    private sealed record Rejection(string? Sender, string? Receiver, string Argument, string Result);
+    private sealed record Deviation(string? Sender, string? Receiver, string Argument, string Result);
 }

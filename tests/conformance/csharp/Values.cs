@@ -50,6 +50,7 @@ internal sealed record Values(string Name)
         Round = 1e16,
         Tiny = 1.5e-200,
         Extreme = double.MaxValue,
+        Least = double.Epsilon,
         Infinity = double.NegativeInfinity,
         Nan = double.NaN,
         Price = 19.99m,
@@ -86,6 +87,8 @@ internal sealed record Values(string Name)
     public double? Tiny { get; init; }
 
     public double? Extreme { get; init; }
+
+    public double? Least { get; init; }
 
     public double? Infinity { get; init; }
 

@@ -14,6 +14,7 @@ const samples = {
   round: 1e16,
   tiny: 1.5e-200,
   extreme: Number.MAX_VALUE,
+  least: Number.MIN_VALUE,
   infinity: -Infinity,
   nan: NaN,
   price: 19.99,
@@ -33,12 +34,8 @@ const samples = {
 
 // These members arrive as strings, which docs/reference/serialization.md tells a handler to convert like this.
 const conversions = {
-  extreme: Number,
-  infinity: Number,
-  nan: Number,
   binary: (text) => Buffer.from(text, 'base64'),
   instant: (text) => new Date(text),
-  urgency: (name) => (name === 'NORMAL' ? 'Normal' : name), // The name has the sender's spelling.
 };
 
 const sampleOf = (name) => ({ name, [name]: samples[name] });

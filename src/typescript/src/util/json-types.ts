@@ -1,4 +1,4 @@
-// Describes to the compiler what json.ts does with a value.
+// Describes to the compiler what json-writer.ts does with a value.
 import type { ExactDecimal, JsonNumber } from './numbers.js';
 
 /** Takes the place of a value that is rejected when it is written, such as a function or a `Map`. */

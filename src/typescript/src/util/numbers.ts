@@ -4,8 +4,14 @@ import { brand } from './shared.js';
 const NUMBER = /^-?(0|[1-9]\d*)(?:\.(\d+))?(?:e([+-]?\d+))?$/i;
 const INTEGER = /^-?\d+$/;
 
-// A node accepts numbers below 10 to this power, with no digit beyond this many decimal places.
+// Besides every double, a node accepts numbers below 10 to this power, with no digit beyond this many decimal places.
 const MAGNITUDE_MAX = 308;
+const DOUBLE_DIGITS_MAX = 17;
+
+// A double holds any 15 digits, unless the exponent is extreme. This finds the other numbers, and text in strings that looks like them.
+// Spelling out the repetition lets the engine skip ahead, which makes the search four times faster.
+const MAYBE_INEXACT = new RegExp(`(${'[\\d.]'.repeat(16)}+(?:[eE][+-]?\\d+)?)|\\d[eE][+-]?\\d{3,}`, 'g');
+const AFTER_NUMBER = ',]} \t\r\n';
 
 /** TypeScript has no declaration of this function yet. `JSON.stringify` writes its result as the text that it was given. */
 export const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => object };
@@ -59,10 +65,22 @@ export function readNumber(text: string, nearest: number): JsonNumber {
   return exact?.digits === rounded?.digits && exact?.exponent === rounded?.exponent ? nearest : new ExactDecimal(text);
 }
 
-/** Returns false for NaN, the infinities, and numbers near the limits of a double. */
+/** Returns false if `JSON.parse` is certain to read every number in the text as `readNumber` would. */
+export function mayHaveInexactNumber(json: string): boolean {
+  for (const { 0: match, 1: text, index } of json.matchAll(MAYBE_INEXACT)) {
+    if (!AFTER_NUMBER.includes(json.charAt(index + match.length))) continue;
+    const nearest = Number(text);
+    if (String(nearest) !== text || (Number.isInteger(nearest) && !Number.isSafeInteger(nearest))) return true;
+  }
+  return false;
+}
+
+/** Returns true if a node accepts the number. */
 export function fitsNode(text: string): boolean {
   const number = significandOf(text);
-  return number !== undefined && number.exponent >= -MAGNITUDE_MAX && number.digits.length + number.exponent <= MAGNITUDE_MAX;
+  if (number === undefined) return false;
+  if (number.exponent >= -MAGNITUDE_MAX && number.digits.length + number.exponent <= MAGNITUDE_MAX) return true;
+  return number.digits.length <= DOUBLE_DIGITS_MAX && Number.isFinite(Number(text)) && Number(text) !== 0;
 }
 
 // Returns the magnitude as digits * 10 ** exponent, where the digits have no leading or trailing zeros.

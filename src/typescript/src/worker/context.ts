@@ -50,7 +50,10 @@ export interface JobContext {
   /** The latest checkpoint of this or an earlier attempt, or undefined if there is none. */
   readonly checkpoint: unknown;
 
-  /** Saves a value of up to 32 KiB of JSON for the next attempt. It is sent in the background, so a crash can lose the latest one. */
+  /**
+   * Saves a value of up to 32 KiB of JSON for the next attempt. It is sent in the background, so a crash can lose the latest one. Throws a
+   * `TypeError` for a value that would be read back as another type, such as a `Date`, or a `bigint` that a `number` can hold.
+   */
   readonly saveCheckpoint: (value: unknown) => void;
 
   /** Reports the fraction of the work that is complete, from 0 to 1. */

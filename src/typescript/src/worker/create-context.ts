@@ -3,7 +3,7 @@ import { PermanentError } from '../errors.js';
 import type { Assignment } from '../generated/swim/v1/workers_pb.js';
 import { visibleHeaders } from '../util/current-job.js';
 import { toMilliseconds } from '../util/duration.js';
-import { parseJson, toJson } from '../util/json.js';
+import { parseJson, toCheckpointJson } from '../util/json.js';
 import { show, truncate } from '../util/text.js';
 import type { JobContext } from './context.js';
 import type { StopReason, Update } from './messages.js';
@@ -44,7 +44,7 @@ export function createContext(task: Assignment, host: ContextHost): JobContext {
       return json === '' ? undefined : parseJson(json);
     },
     saveCheckpoint(value) {
-      const json = toJson(value);
+      const json = toCheckpointJson(value);
       const bytes = Buffer.byteLength(json);
       if (bytes > CHECKPOINT_BYTES_MAX) {
         const message = `The checkpoint has ${bytes} bytes, but the limit is 32 KiB. Save only the position in the work.`;

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { create } from '@bufbuild/protobuf';
 import { AssignmentSchema } from '../generated/swim/v1/workers_pb.js';
 import { anything, checkOptions, count, flag, rule, text, textMap, type Checks } from '../util/checks.js';
-import { parseJson, toJson } from '../util/json.js';
+import { parseJson, toCheckpointJson } from '../util/json.js';
 import type { JobContext } from './context.js';
 import { abortErrorOf, createContext } from './create-context.js';
 
@@ -74,7 +74,7 @@ export function testContext(options: TestContextOptions = {}): TestContext {
   const progressReports: TestContext['progressReports'][number][] = [];
   const checkpoints: unknown[] = [];
   const deadlineExtensions: number[] = [];
-  let checkpointJson = options.checkpoint === undefined ? '' : toJson(options.checkpoint);
+  let checkpointJson = options.checkpoint === undefined ? '' : toCheckpointJson(options.checkpoint);
   const context = createContext(task, {
     readSignal: () => stop.signal,
     readCheckpointJson: () => checkpointJson,
