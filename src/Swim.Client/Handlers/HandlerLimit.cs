@@ -48,7 +48,8 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
     {
         try
         {
-            Of(handler.Settings, handler.Inputs, json);
+            var limit = Of(handler.Settings, handler.Inputs, json);
+            if (!handler.Settings.IsWorkflow) limit?.DescribeArguments(handler.Inputs, json);
             return null;
         }
         catch (Exception error) when (error is ArgumentException or InvalidOperationException or NotSupportedException)
@@ -101,6 +102,9 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
     private static string Write(HandlerKey key, InputValue valueOf, bool isStep) =>
         isStep ? HandlerKey.MarkAsCopy(key.Write(valueOf)) : key.Write(valueOf);
 
+    private string DescribeArguments(HandlerInputs inputs, JsonSerializerOptions json) =>
+        new ArgumentForm(json).Describe(inputs, [concurrency, rate, fairness]);
+
     private V1.HandlerLimits Declare(string name, HandlerInputs inputs, JsonSerializerOptions json) => new()
     {
         Enforce = true,
@@ -109,7 +113,7 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
         Rate = NormalizeRate(task.Rate) ?? "",
         RateBy = rate?.SourceIn(inputs, json) ?? "",
         FairnessBy = fairness?.SourceIn(inputs, json) ?? "",
-        ArgumentFormJson = new ArgumentForm(json).Describe(inputs, [concurrency, rate, fairness]),
+        ArgumentFormJson = DescribeArguments(inputs, json),
         Group = task.LimitGroup ?? "",
         AliasOf = task.LimitGroup is null && task.LimitName != name ? task.LimitName : "",
         CircuitBreaker = task.CircuitBreaker ?? "",

@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Scheduling;
 using Swim.Node.Calls;
+using Swim.Node.Schemas;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
 
@@ -108,7 +109,7 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
         try
         {
             var helloMessage = await ReadHelloAsync(messages, closing).ConfigureAwait(false);
-            var hello = ValidateHello(helloMessage) with { IsInProcess = isInProcess };
+            var hello = ValidateHello(helloMessage, isInProcess);
             call?.RequirePools([.. hello.Pools.Select(static pool => pool.Pool)]);
             onlyDeclares = hello.Pools.Count == 0;
             if (onlyDeclares) call?.RequireAction(ActionGrants.Enqueue);
@@ -152,10 +153,11 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
         return helloMessage;
     }
 
-    private static WorkerHello ValidateHello(V1.WorkerHello helloMessage)
+    private static WorkerHello ValidateHello(V1.WorkerHello helloMessage, bool isInProcess)
     {
-        var hello = WorkerMapping.FromProto(helloMessage);
+        var hello = WorkerMapping.FromProto(helloMessage) with { IsInProcess = isInProcess };
         var errors = string.Join('\n', HelloRules.FaultsIn(hello, helloMessage.Schedules.Count > 0).Take(ErrorsShownMax));
+        if (errors.Length == 0) errors = string.Join('\n', AssignmentCheck.FaultsIn(hello).Take(ErrorsShownMax));
         return errors.Length == 0 ? hello : throw ApiErrors.Invalid(TrailerLimit.Shorten(errors));
     }
 }

@@ -7,23 +7,32 @@ using Swim.Core.Workflows;
 namespace Swim.Node.Schemas;
 
 /// <summary>
-/// Validates a task's arguments against a JSON Schema at submission, before references such as <c>$INPUT</c> are resolved. It reports only
-/// errors that hold for any value of the references. Anything that it can't evaluate passes: unsupported keywords, a <c>$ref</c> to another
-/// document, and whatever remains when the time runs out.
+/// Validates a task's arguments against a JSON Schema. At submission, before references such as <c>$INPUT</c> are resolved, it reports only
+/// errors that hold for any value of the references, and passes anything that it can't evaluate. For an attempt, it is exact, provided that
+/// <see cref="SchemaSupport"/> has accepted the schema.
 /// </summary>
 /// <param name="json">The schema.</param>
 /// <param name="hasTime">Returns false once validation must stop.</param>
 internal sealed class ArgumentSchema(string json, Func<bool> hasTime)
 {
     // The depth is limited, because a schema may refer to itself.
-    private const int DepthMax = 32;
+    private const int DepthMax = 32, ResolvedDepthMax = 200;
 
-    private readonly JsonNode? _root = JsonDocumentReader.Read(Encoding.UTF8.GetBytes(json)).Root?.ToJsonNode();
+    public JsonNode? Root { get; } = JsonDocumentReader.Read(Encoding.UTF8.GetBytes(json)).Root?.ToJsonNode();
 
-    public IEnumerable<SchemaFault> Check(JsonNode? arguments) => Check(new SchemaValue(arguments, []), _root, 0);
+    /// <summary>Returns what a <c>$ref</c> points to, or null. It is relative to the innermost enclosing schema that has an $id.</summary>
+    public static JsonNode? Resolve(JsonNode from, string pointer)
+    {
+        if (Uri.UnescapeDataString(pointer).Split('/') is not ["#", .. var segments]) return null;
+        while (from.Parent is { } parent && ValueRules.TextOf((from as JsonObject)?["$id"]) is null or ['#', ..]) from = parent;
+        return segments.Aggregate<string, JsonNode?>(from, FollowPointerSegment);
+    }
+
+    public IEnumerable<SchemaFault> Check(JsonNode? arguments) => Check(new SchemaValue(arguments, []), Root, 0);
 
     /// <summary>Validates the arguments of an attempt, whose references have been replaced with their values.</summary>
-    public IEnumerable<SchemaFault> CheckResolved(JsonNode? arguments) => Check(new SchemaValue(arguments, [], isResolved: true), _root, 0);
+    /// <exception cref="TimeoutException">The time or the depth has run out. Enumerating the result can throw this too.</exception>
+    public IEnumerable<SchemaFault> CheckResolved(JsonNode? arguments) => Check(new SchemaValue(arguments, [], isResolved: true), Root, 0);
 
     private static bool IsFalse(JsonNode? schema) => schema?.GetValueKind() == JsonValueKind.False;
 
@@ -44,14 +53,22 @@ internal sealed class ArgumentSchema(string json, Func<bool> hasTime)
     private IEnumerable<SchemaFault> Check(SchemaValue value, JsonNode? node, int depth)
     {
         if (IsFalse(node)) return [value.CreateError("is not allowed: remove it.")];
-        if (node is not JsonObject schema || value.IsUnknown || ++depth > DepthMax || !hasTime()) return [];
-        // Before draft 2019-09, keywords next to a $ref are ignored.
-        if (ValueRules.TextOf(schema["$ref"]) is { } pointer) return Check(value, Resolve(schema, pointer), depth);
+        if (node is not JsonObject schema || value.IsUnknown) return [];
+        if (++depth > (value.IsResolved ? ResolvedDepthMax : DepthMax) || !hasTime())
+            return value.IsResolved ? throw new TimeoutException() : [];
+        if (ValueRules.TextOf(schema["$ref"]) is not { } pointer) return CheckKeywords(value, schema, depth);
+        var errors = Check(value, Resolve(schema, pointer), depth);
+        // Some validators of drafts before 2019-09 ignore the keywords next to a $ref, so a submission may pass without them.
+        return value.IsResolved ? errors.Concat(CheckKeywords(value, schema, depth)) : errors;
+    }
+
+    private IEnumerable<SchemaFault> CheckKeywords(SchemaValue value, JsonObject schema, int depth)
+    {
         if (ValueRules.FindViolation(value, schema) is { } violation) return [value.CreateError(violation)];
         return CheckChildren(value, schema, depth)
             .Concat((schema["allOf"] as JsonArray ?? []).SelectMany(part => Check(value, part, depth)))
-            .Concat(CheckAlternatives(value, schema["anyOf"] as JsonArray ?? [], depth))
-            .Concat(CheckAlternatives(value, schema["oneOf"] as JsonArray ?? [], depth));
+            .Concat(CheckAlternatives(value, schema["anyOf"] as JsonArray ?? [], depth, isExclusive: false))
+            .Concat(CheckAlternatives(value, schema["oneOf"] as JsonArray ?? [], depth, isExclusive: value.IsResolved));
     }
 
     private IEnumerable<SchemaFault> CheckChildren(SchemaValue value, JsonObject schema, int depth) => value.Node switch
@@ -79,20 +96,14 @@ internal sealed class ArgumentSchema(string json, Func<bool> hasTime)
     }
 
     // If no alternative matches, the error is reported for the first alternative that matched most deeply, which is probably the intended
-    // one. oneOf is treated like anyOf.
-    private IEnumerable<SchemaFault> CheckAlternatives(SchemaValue value, JsonArray alternatives, int depth)
+    // one.
+    private IEnumerable<SchemaFault> CheckAlternatives(SchemaValue value, JsonArray alternatives, int depth, bool isExclusive)
     {
         var errors = alternatives.Select(alternative => Check(value, alternative, depth).FirstOrDefault())
             .TakeWhile(static error => error is not null).ToList();
+        if (isExclusive && alternatives.Skip(errors.Count + 1).Any(other => !Check(value, other, depth).Any()))
+            yield return value.CreateError("fits more than one of its forms, and must fit exactly one.");
         if (errors.Count < alternatives.Count || errors.MaxBy(static error => error!.Steps.Count) is not { } nearest) yield break;
         yield return nearest with { Message = $"{value.Name} fits none of its {errors.Count} forms. The nearest: {nearest.Message}" };
-    }
-
-    // A JSON pointer is relative to the innermost enclosing schema that has an $id.
-    private JsonNode? Resolve(JsonNode from, string pointer)
-    {
-        if (Uri.UnescapeDataString(pointer).Split('/') is not ["#", .. var segments]) return null;
-        while (from != _root && ValueRules.TextOf((from as JsonObject)?["$id"]) is null or ['#', ..]) from = from.Parent!;
-        return segments.Aggregate<string, JsonNode?>(from, FollowPointerSegment);
     }
 }

@@ -21,6 +21,9 @@ internal sealed class SchemaValue(JsonNode? node, ImmutableList<object> path, bo
 
     public JsonNode? Node => node;
 
+    /// <summary>True for the arguments of an attempt, whose validation must be exact.</summary>
+    public bool IsResolved => isResolved;
+
     /// <summary>True if the value is a single reference, which can resolve to anything.</summary>
     public bool IsUnknown => _template?.Whole is not null;
 

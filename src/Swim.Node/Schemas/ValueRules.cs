@@ -14,19 +14,19 @@ internal static class ValueRules
 {
     private const int NamedMax = 12;
     private static readonly TimeSpan MatchTimeout = TimeSpan.FromMilliseconds(100);
-    private static readonly string[] Types = ["object", "array", "string", "number", "integer", "boolean", "null"];
+
+    public static string[] Types { get; } = ["object", "array", "string", "number", "integer", "boolean", "null"];
 
     /// <summary>Returns the error message without its subject, which is the value's name, or null if the value is valid.</summary>
     public static Wording? FindViolation(SchemaValue value, JsonObject schema)
     {
         var error = CheckType(value, schema);
-        if (error is null && value is { IsLiteral: true, Node: null or JsonValue } && CheckEnum(value.Node, schema) is { } choice)
-            return choice;
+        if (error is null && (value.IsLiteral || value.IsResolved) && CheckChoices(value.Node, schema) is { } choice) return choice;
         error ??= value switch
         {
             { Node: JsonArray items } => CheckSize(items.Count, items.Count, schema, "Items", "elements"),
             { Node: JsonObject members } => CheckSize(members.Count, members.Count, schema, "Properties", "members"),
-            { IsLiteral: true } => CheckRange(NumberOf(value.Node), schema) ?? CheckString(value, schema),
+            { IsLiteral: true } => CheckRange(value.Node, schema) ?? CheckString(value, schema),
             _ => null,
         };
         return error is null ? null : new Wording(error);
@@ -40,11 +40,22 @@ internal static class ValueRules
     private static double? NumberOf(JsonNode? node) =>
         node?.GetValueKind() == JsonValueKind.Number ? double.Parse(node.ToJsonString(), CultureInfo.InvariantCulture) : null;
 
+    private static decimal? DecimalOf(JsonNode? number) =>
+        decimal.TryParse(number?.ToJsonString(), NumberStyles.Float, CultureInfo.InvariantCulture, out var value) ? value : null;
+
+    // Rounding to double can make two numbers equal, but can't reverse their order. Returns null unless both are numbers.
+    private static int? Compare(JsonNode? left, JsonNode? right) => (NumberOf(left), NumberOf(right)) switch
+    {
+        ({ } first, { } second) when first != second => first.CompareTo(second),
+        (not null, not null) => Nullable.Compare(DecimalOf(left), DecimalOf(right)),
+        _ => null,
+    };
+
     private static string? CheckType(SchemaValue value, JsonObject schema)
     {
         List<string> types = schema["type"] is JsonArray several ? [.. several.Select(static type => $"{type}")] : [$"{schema["type"]}"];
         if (types.Count == 0 || types.Except(Types).Any() || types.Contains(value.Type)) return null;
-        if (types.Contains("integer") && NumberOf(value.Node) % 1 == 0) return null;
+        if (types.Contains("integer") && NumberOf(value.Node) % 1 == 0 && (DecimalOf(value.Node) ?? 0) % 1 == 0) return null;
         // 'nullable' is an OpenAPI keyword, and many servers are generated from OpenAPI documents.
         if (value.Node is null && schema["nullable"]?.GetValueKind() == JsonValueKind.True) return null;
         var advice = types.Contains("string") && value.Type is "number" or "boolean" ? ": put it in quotes" : "";
@@ -60,23 +71,23 @@ internal static class ValueRules
         _ => $"a {type}",
     };
 
-    private static Wording? CheckEnum(JsonNode? value, JsonObject schema)
+    private static Wording? CheckChoices(JsonNode? value, JsonObject schema) =>
+        CheckEnum(value, schema.TryGetPropertyValue("const", out var only) ? [only] : null)
+        ?? CheckEnum(value, (schema["enum"] as JsonArray)?.ToList());
+
+    private static Wording? CheckEnum(JsonNode? value, List<JsonNode?>? choices)
     {
-        var choices = schema.TryGetPropertyValue("const", out var only) ? [only] : (schema["enum"] as JsonArray)?.ToList();
         if (choices is null || choices.Exists(choice => JsonNode.DeepEquals(choice, value))) return null;
         var suggestion = TextOf(value) is { } text ? Wording.Near(text, choices.Select(TextOf).OfType<string>()) : "";
         return $"must be {(choices.Count > 1 ? "one of " : "")}{ListOf(choices.Select(CanonicalJson.ToText))}." + suggestion;
     }
 
-    // Rounding to double can make two large numbers equal, but can't reverse their order. Exclusive bounds are therefore checked only for
-    // small numbers.
-    private static string? CheckRange(double? number, JsonObject schema)
+    private static string? CheckRange(JsonNode? number, JsonObject schema)
     {
-        var isExact = Math.Abs(number ?? 0) < 1e15;
-        if (number < NumberOf(schema["minimum"])) return $"must be at least {schema["minimum"]}.";
-        if (number > NumberOf(schema["maximum"])) return $"must be at most {schema["maximum"]}.";
-        if (isExact && number <= NumberOf(schema["exclusiveMinimum"])) return $"must be more than {schema["exclusiveMinimum"]}.";
-        return isExact && number >= NumberOf(schema["exclusiveMaximum"]) ? $"must be less than {schema["exclusiveMaximum"]}." : null;
+        if (Compare(number, schema["minimum"]) < 0) return $"must be at least {schema["minimum"]}.";
+        if (Compare(number, schema["maximum"]) > 0) return $"must be at most {schema["maximum"]}.";
+        if (Compare(number, schema["exclusiveMinimum"]) <= 0) return $"must be more than {schema["exclusiveMinimum"]}.";
+        return Compare(number, schema["exclusiveMaximum"]) >= 0 ? $"must be less than {schema["exclusiveMaximum"]}." : null;
     }
 
     // `minSize` and `maxSize` are the smallest and the largest way to measure the value. The limits come from the schema.
@@ -90,10 +101,13 @@ internal static class ValueRules
     private static string? CheckString(SchemaValue value, JsonObject schema)
     {
         if (TextOf(value.Node) is not { } text) return null;
-        if (TextOf(schema["pattern"]) is { } pattern && !MayMatch(text, pattern)) return $"must match {DocumentPath.Shorten(pattern)}.";
-        // The standard counts code points, but some validators count a letter with its accents as one character. A string is rejected only
-        // if both counts fail.
-        return CheckSize(new StringInfo(text).LengthInTextElements, text.EnumerateRunes().Count(), schema, "Length", "characters");
+        if (TextOf(schema["pattern"]) is { } pattern
+            && !(value.IsResolved ? SchemaPattern.IsMatch(text, pattern) : MayMatch(text, pattern)))
+            return $"must match {DocumentPath.Shorten(pattern)}.";
+        // The standard counts code points, but some validators count a letter with its accents as one character. A submission is rejected
+        // only if both counts fail.
+        var length = text.EnumerateRunes().Count();
+        return CheckSize(value.IsResolved ? length : new StringInfo(text).LengthInTextElements, length, schema, "Length", "characters");
     }
 
     // Regex dialects disagree on non-ASCII text and on nested character classes, so those cases are assumed to match.

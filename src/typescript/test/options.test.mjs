@@ -67,3 +67,11 @@ test('an alias is declared in its own pool, and shares the limits of its handler
   const summary = pools.map(({ name, slots, tasks: [{ limits }] }) => [name, slots, limits.aliasOf, limits.concurrency]);
   assert.deepEqual(summary, [['mail', 3, '', 2], ['old', 1, 'mail:send', 2]]);
 });
+
+test('a limit by arguments declares how they are read', () => {
+  const formOf = (concurrencyBy) =>
+    createHello(indexHandlers([handler('a:b', { concurrency: 1, concurrencyBy }, () => {})]), {}).pools[0].tasks[0].limits.argumentFormJson;
+  assert.deepEqual(JSON.parse(formOf('*')), { wrappers: ['swim-value'], members: [], others: {} });
+  assert.deepEqual(JSON.parse(formOf('id')).members, [{ names: ['id'], case_sensitive: true }]);
+  assert.equal(formOf('header:tenant'), '');
+});

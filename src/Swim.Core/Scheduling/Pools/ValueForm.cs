@@ -23,22 +23,36 @@ internal sealed class ValueForm
     private readonly ValueForm? _items;
     private readonly EnumSpellings? _spellings;
 
-    private ValueForm(JsonObject form)
+    // What a scalar's value must be, or null if this isn't the form of a scalar.
+    private readonly string? _expected;
+    private readonly string _name;
+    private readonly Action<string>? _reject;
+
+    private ValueForm(JsonObject form, string outerName, Action<string>? reject)
     {
         _type = TextOf(form["type"]) ?? "";
         _names = TextsOf(form["names"]);
+        _name = _names is [var name, ..] ? $"'{name}'" : outerName;
         _wrappers = TextsOf(form["wrappers"]);
         _isCaseSensitive = form["case_sensitive"]?.GetValueKind() == JsonValueKind.True;
-        _default = form["default"];
-        _members = (form["members"] as JsonArray)?.Select(Of).OfType<ValueForm>().Where(static one => one._names.Length > 0).ToArray();
-        _others = Of(form["others"]);
-        _items = Of(form["items"]);
+        _members = (form["members"] as JsonArray)?.Select(Inner).OfType<ValueForm>().Where(static one => one._names.Length > 0).ToArray();
+        _others = Inner(form["others"]);
+        _items = Inner(form["items"]);
         _spellings = form["spellings"] is JsonObject spellings ? new(spellings) : null;
+        _expected = _spellings is null ? ScalarSpellings.ExpectedFor(_type) : "a member of its enum";
+        _default = form["default"];
+        _reject = reject;
+
+        ValueForm? Inner(JsonNode? inner) => inner is JsonObject fields ? new(fields, _name, reject) : null;
     }
 
     /// <summary>Returns null if the text isn't a JSON object. Unknown fields are ignored, because a newer worker may send them.</summary>
-    public static ValueForm? Parse(string json) =>
-        json.Length > 0 && CanonicalJson.TryRead(Encoding.UTF8.GetBytes(json), out var form) ? Of(form) : null;
+    /// <param name="json">The form.</param>
+    /// <param name="reject">Receives a message whenever <see cref="Select"/> finds a value in a spelling that it doesn't know.</param>
+    public static ValueForm? Parse(string json, Action<string>? reject = null) =>
+        json.Length > 0 && CanonicalJson.TryRead(Encoding.UTF8.GetBytes(json), out var form) && form is JsonObject fields
+            ? new(fields, "the argument", reject)
+            : null;
 
     /// <summary>Returns the argument that has one of the names, or all arguments together, as the handler reads them.</summary>
     /// <param name="by">A setting such as <see cref="HandlerLimits.RateBy"/>.</param>
@@ -54,15 +68,14 @@ internal sealed class ValueForm
         else if (resolve(arguments[NullMarker])?.GetValueKind() == JsonValueKind.True)
             return null;
 
-        if (by == HandlerLimits.AllArguments) return value is JsonObject all ? NormalizeMembers(all, resolve) : Normalize(value);
+        if (by == HandlerLimits.AllArguments)
+            return value is JsonObject all && _expected is null ? NormalizeMembers(all, resolve) : Normalize(value);
         var name = by.Split(HandlerLimits.NameSeparator)[0];
         if (value is not JsonObject members) return null;
         return _members?.FirstOrDefault(member => member._names[0] == name) is { } form
             ? form.NormalizeIn(members, resolve)
             : NormalizeOther(resolve(members[name]));
     }
-
-    private static ValueForm? Of(JsonNode? form) => form is JsonObject fields ? new(fields) : null;
 
     private static string? TextOf(JsonNode? value) => value?.GetValueKind() == JsonValueKind.String ? value.GetValue<string>() : null;
 
@@ -72,10 +85,19 @@ internal sealed class ValueForm
     private JsonNode? Normalize(JsonNode? value) => value switch
     {
         null => null,
+        _ when _expected is not null => NormalizeScalar(value),
         JsonObject members => NormalizeMembers(members, static resolved => resolved),
         JsonArray items => NormalizeItems(items),
-        _ => (_spellings is null ? ScalarSpellings.Normalize(_type, value) : _spellings.Normalize(value)) ?? value.DeepClone(),
+        _ => value.DeepClone(),
     };
+
+    // A default may be a placeholder of another type, such as an empty string.
+    private JsonNode NormalizeScalar(JsonNode value)
+    {
+        if ((_spellings is null ? ScalarSpellings.Normalize(_type, value) : _spellings.Normalize(value)) is { } known) return known;
+        if (!JsonNode.DeepEquals(value, _default)) _reject?.Invoke($"{_name} must be {_expected}");
+        return value.DeepClone();
+    }
 
     private JsonNode? NormalizeOther(JsonNode? value) => _others is null ? value?.DeepClone() : _others.Normalize(value);
 

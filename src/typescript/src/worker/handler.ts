@@ -77,7 +77,10 @@ export interface HandlerOptions {
   /** The handler's earlier names, as `pool:task`, so that jobs which were stored under those names still run. */
   aliases?: readonly string[] | undefined;
 
-  /** A JSON Schema against which nodes validate the arguments when work is submitted. */
+  /**
+   * A JSON Schema against which nodes validate the arguments, at submission and before each attempt. The worker fails to start if the
+   * schema has a rule that nodes don't support, such as `not` or `multipleOf`.
+   */
   inputSchema?: object | undefined;
 }
 

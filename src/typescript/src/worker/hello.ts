@@ -77,8 +77,7 @@ function taskOf(name: string, { options }: Handler, aliasOf: string): WorkerTask
 
 // A handler gets its arguments as they were sent, so a name in another letter case is another argument.
 function argumentFormOf(sources: readonly (string | undefined)[]): string {
-  const members = [...new Set(sources)]
-    .filter((by): by is string => by !== undefined && !/^(\*?$|header:)/i.test(by))
-    .map((by) => ({ names: by.split('|'), case_sensitive: true }));
-  return members.length === 0 ? '' : JSON.stringify({ wrappers: ['swim-value'], members, others: {} });
+  const used = [...new Set(sources)].filter((by): by is string => by !== undefined && !/^($|header:)/i.test(by));
+  const members = used.filter((by) => by !== '*').map((by) => ({ names: by.split('|'), case_sensitive: true }));
+  return used.length === 0 ? '' : JSON.stringify({ wrappers: ['swim-value'], members, others: {} });
 }
