@@ -5,9 +5,10 @@ import importlib.util
 import json
 import unittest
 from typing import Any
+from unittest import mock
 
 from attempt_case import AttemptCase
-from swim_orchestrator import Context, JobRequest
+from swim_orchestrator import Context, JobRequest, Swim, SwimError
 from swim_orchestrator._requests import submit_request
 from swim_orchestrator._tracing import trace_metadata
 
@@ -79,6 +80,24 @@ class SpanTests(AttemptCase):
         self.assertEqual(f'"00-{_TRACE}-{span.context.span_id:016x}-01"', output)
         self.assertEqual(("a:b", "CONSUMER", 0xB7AD6B7169203331), (span.name, span.kind.name, span.parent.span_id))
         self.assertEqual("a", span.attributes["messaging.destination.name"])
+
+    def test_work_is_sent_in_a_producer_span(self) -> None:
+        sent = []
+
+        async def call(_: object, method: str, request: Any) -> Any:
+            sent.append(dict(trace_metadata())["traceparent"])
+            if method == "SubmitWorkflow":
+                raise SwimError("INVALID_ARGUMENT", "No tasks.")
+            return mock.Mock(workflow_id="id-1", warnings=[])
+
+        with mock.patch.object(Swim, "_call_in_order", call), Swim() as swim:
+            swim.enqueue("mail:send")
+            self.assertRaises(SwimError, swim.submit, {"tasks": []})
+        job, document = spans = self.exporter.get_finished_spans()[-2:]
+        self.assertEqual([f"{span.context.span_id:016x}" for span in spans], [header.split("-")[2] for header in sent])
+        self.assertEqual(("submit mail:send", "PRODUCER"), (job.name, job.kind.name))
+        self.assertEqual(("mail", "id-1"), (job.attributes["messaging.destination.name"], job.attributes["messaging.message.id"]))
+        self.assertEqual(("submit", "INVALID_ARGUMENT"), (document.name, document.attributes["error.type"]))
 
     def test_a_failed_span_has_the_message_only_without_sensitive_values(self) -> None:
         for headers in ({}, {"swim-sensitive": "token"}):

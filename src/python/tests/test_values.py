@@ -50,7 +50,7 @@ class Share:
 class ValueTests(unittest.TestCase):
     def test_values_that_nodes_reject_become_strings(self) -> None:
         written = write_json([math.nan, math.inf, 1e308, 1e307, 0.0, "\U0001f600"], "value")
-        self.assertEqual(["NaN", "Infinity", "1E+308", 1e307, 0.0, "\U0001f600"], json.loads(written.encode()))
+        self.assertEqual(["NaN", "Infinity", 1e308, 1e307, 0.0, "\U0001f600"], json.loads(written.encode()))
         with self.assertRaisesRegex(TypeError, "half of a surrogate pair"):
             write_json(["a\ud800b"], "value")
 

@@ -49,6 +49,7 @@ class Records:
             "round": (float, 1e16),
             "tiny": (float, 1.5e-200),
             "extreme": (float, sys.float_info.max),
+            "least": (float, math.ulp(0.0)),
             "infinity": (float, -math.inf),
             "nan": (float, math.nan),
             "price": (Decimal, Decimal("19.99")),

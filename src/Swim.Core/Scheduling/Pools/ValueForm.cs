@@ -12,6 +12,7 @@ namespace Swim.Core.Scheduling;
 internal sealed class ValueForm
 {
     private const string NullMarker = "swim-null";
+    private const string UnsetMarker = "swim-unset";
 
     private readonly string _type;
     private readonly string[] _names;
@@ -60,6 +61,8 @@ internal sealed class ValueForm
     /// <param name="resolve">Replaces the references in one argument. It is called only for those that the result depends on.</param>
     public JsonNode? Select(string by, JsonObject arguments, Func<JsonNode?, JsonNode?> resolve)
     {
+        var resolveReferences = resolve;
+        resolve = argument => WithoutUnsetMarkers(resolveReferences(argument));
         JsonNode? value = arguments;
         if (arguments.Count == 1 && Find(arguments, _wrappers) is { } wrapper)
             (value, resolve) = (resolve(arguments[wrapper]), static resolved => resolved);
@@ -116,7 +119,7 @@ internal sealed class ValueForm
         var matched = (_members ?? []).Select(member => member.Find(members, member._names)).ToHashSet();
         foreach (var (name, value) in members)
         {
-            if (name != NullMarker && !matched.Contains(name)) normalized.TryAdd(name, NormalizeOther(resolve(value)));
+            if (name is not (NullMarker or UnsetMarker) && !matched.Contains(name)) normalized.TryAdd(name, NormalizeOther(resolve(value)));
         }
 
         return normalized;
@@ -124,6 +127,15 @@ internal sealed class ValueForm
 
     private JsonNode? NormalizeIn(JsonObject members, Func<JsonNode?, JsonNode?> resolve) =>
         Normalize(Find(members, _names) is { } name ? resolve(members[name]) : _default);
+
+    // Python lists the fields that a model has got from their defaults. That list isn't a part of the value.
+    private static JsonNode? WithoutUnsetMarkers(JsonNode? value) => value switch
+    {
+        JsonObject members => new JsonObject(members.Where(static member => member.Key != UnsetMarker)
+            .Select(static member => KeyValuePair.Create(member.Key, WithoutUnsetMarkers(member.Value)))),
+        JsonArray items => new JsonArray(items.Select(WithoutUnsetMarkers).ToArray()),
+        _ => value?.DeepClone(),
+    };
 
     // Workers search in the same order.
     private string? Find(JsonObject members, string[] names)

@@ -129,8 +129,8 @@ def handler(
         heartbeat_timeout: How long an attempt can run without reporting progress or a checkpoint.
         concurrency: The number of attempts that can run at the same time.
         concurrency_by: What has a separate concurrency limit for each of its values: an argument's name, "header:NAME", or "*" for
-            all arguments together. An argument counts as the function receives it, with its default if it is omitted, but without the
-            changes that a record's own validators make.
+            all arguments together. An argument counts as the function receives it, with its default if it is omitted. A worker rejects
+            a type whose equal values could get separate limits, such as a union, a Path or a record with a validator.
         rate: The number of attempts that can start in a period, such as "100/min" or "5/10s".
         rate_by: What has a separate rate limit for each of its values, in the format of concurrency_by.
         fairness_by: What takes turns for slots and limits, in the format of concurrency_by.

@@ -21,7 +21,7 @@ from ._enums import stored_form_of
 from ._hints import model_fields_of
 from ._unset_fields import UNSET_MEMBER, unset_in
 
-# A node accepts numbers below 10 to this power, with no digit beyond this many decimal places.
+# Besides every float, a node accepts numbers below 10 to this power, with no digit beyond this many decimal places.
 _MAGNITUDE_MAX = 308
 
 _MARKABLE_NAME = re.compile(r"[A-Za-z_][\w-]{0,63}", re.ASCII)
@@ -211,7 +211,7 @@ def _write_key(key: object) -> str:
 def _write_number(value: float | Decimal) -> str:
     if isinstance(value, int) and value.bit_length() < 1000:
         return int.__repr__(value)
-    if isinstance(value, float) and math.isfinite(value) and 1e-280 < abs(value) < 1e300:
+    if isinstance(value, float) and math.isfinite(value):
         return float.__repr__(value)
     number = Decimal(float.__repr__(value) if isinstance(value, float) else value)
     if number.is_nan():

@@ -22,6 +22,7 @@ from ._results import ResultWaiter
 from ._runs import call_unless_missing, get_details, retry_run
 from ._schedule_operations import ScheduleOperations
 from ._settings import FilePath, Settings, variable
+from ._tracing import submission_span
 from ._worker import Worker
 
 _WARNINGS_MAX = 100
@@ -124,12 +125,16 @@ class Operations:
 
     async def _submit(self, kind: Callable[..., J], document: Document, input: object, options: Mapping[str, object]) -> J:
         request = submit_request(document, input, options, self._namespace)
-        response = await self._call_in_order("SubmitWorkflow", request)
+        with submission_span([]) as record_id:
+            response = await self._call_in_order("SubmitWorkflow", request)
+            record_id(response.workflow_id)
         return self._handle_of(kind, request.namespace, response, request.key_is_custom, Any)
 
     async def _enqueue(self, kind: Callable[..., J], job: JobRequest) -> J:
         request = job._finalize(self._namespace)
-        response = await self._call_in_order("EnqueueJob", request)
+        with submission_span([request.handler]) as record_id:
+            response = await self._call_in_order("EnqueueJob", request)
+            record_id(response.workflow_id)
         return self._handle_of(kind, request.namespace, response, not request.key_is_generated, job._result_hint)
 
     async def _enqueue_many(self, kind: Callable[..., J], jobs: Iterable[JobRequest]) -> list[J]:
@@ -137,15 +142,18 @@ class Operations:
         if not all(isinstance(job, JobRequest) for job in jobs):
             raise TypeError("enqueue_many takes JobRequest objects, as in [JobRequest(send, {'to': to}) for to in addresses].")
         requests = [job._finalize(self._namespace) for job in jobs]
-        results: list[J | SwimError] = [
-            answer if isinstance(answer, SwimError)
-            else self._handle_of(kind, request.namespace, answer, not request.key_is_generated, job._result_hint)
-            for job, request, answer in zip(jobs, requests, await enqueue_all(self._caller, requests), strict=True)
-        ]
-        if failures := [(index, result) for index, result in enumerate(results) if isinstance(result, SwimError)]:
-            index, first = failures[0]
-            message = f"{len(failures)} of {len(jobs)} jobs failed to enqueue. The first is at index {index}: {first.message}"
-            raise BatchError(first.code, message, results=results)
+        if not requests:
+            return []
+        with submission_span([request.handler for request in requests]):
+            results: list[J | SwimError] = [
+                answer if isinstance(answer, SwimError)
+                else self._handle_of(kind, request.namespace, answer, not request.key_is_generated, job._result_hint)
+                for job, request, answer in zip(jobs, requests, await enqueue_all(self._caller, requests), strict=True)
+            ]
+            if failures := [(index, result) for index, result in enumerate(results) if isinstance(result, SwimError)]:
+                index, first = failures[0]
+                message = f"{len(failures)} of {len(jobs)} jobs failed to enqueue. The first is at index {index}: {first.message}"
+                raise BatchError(first.code, message, results=results)
         return [result for result in results if not isinstance(result, SwimError)]
 
     async def _result(self, job: JobRef, timeout: Duration | None) -> Any:

@@ -1,13 +1,14 @@
-"""Passes the W3C trace context on, and runs attempts in spans if OpenTelemetry is installed. The spans match those of .NET workers."""
+"""Passes the W3C trace context on, and creates spans for submissions and attempts if OpenTelemetry is installed. They match .NET's."""
 
 import contextlib
 import importlib
 import logging
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from ._context import Context
 from ._copies import running_job
+from ._errors import SwimError
 
 try:
     _trace: Any = importlib.import_module("opentelemetry.trace")
@@ -32,6 +33,26 @@ def trace_metadata() -> list[tuple[str, str]]:
 
 
 @contextlib.contextmanager
+def submission_span(handlers: Sequence[str]) -> Iterator[Callable[[str], None]]:
+    """Makes the span of a call that starts work the active span. Yields a function that records the ID of the work.
+
+    Args:
+        handlers: The handler of each job. A document has none.
+    """
+    span = _start_submission_span(handlers) if _trace else None
+    # Without a provider, the span may be invalid, and would hide a trace context that the application passes on.
+    if span is None or not span.get_span_context().is_valid:
+        yield lambda _: None
+        return
+    with _trace.use_span(span, end_on_exit=True, record_exception=False, set_status_on_exception=False):
+        try:
+            yield lambda work_id: span.set_attributes({"swim.workflow.id": work_id, "messaging.message.id": work_id})
+        except SwimError as error:
+            record_failure(error.code, error.message, error)
+            raise
+
+
+@contextlib.contextmanager
 def attempt_span(job: Context) -> Iterator[None]:
     """Makes a child of the submitter's span the active span."""
     with contextlib.ExitStack() as stack:
@@ -50,6 +71,17 @@ def record_failure(code: str, message: str | None, error: BaseException | None) 
         span.set_attribute("error.type", code)
         if error is not None:
             span.record_exception(error)
+
+
+def _start_submission_span(handlers: Sequence[str]) -> Any:
+    name = "submit"
+    attributes: dict[str, object] = {"messaging.system": "swim", "messaging.operation.name": name, "messaging.operation.type": "send"}
+    if len(set(handlers)) == 1:
+        name = f"submit {handlers[0]}"
+        attributes["messaging.destination.name"] = handlers[0].partition(":")[0]
+    if len(handlers) > 1:
+        attributes["messaging.batch.message_count"] = len(handlers)
+    return _tracer.start_span(name, kind=_trace.SpanKind.PRODUCER, attributes=attributes)
 
 
 def _start_span(job: Context) -> Any:
