@@ -69,6 +69,13 @@ internal readonly record struct JsonNumber
             BigInteger.Parse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture), exponent - fractionDigits, out number);
     }
 
+    /// <summary>Returns true if dividing by <paramref name="divisor"/>, which must not be zero, leaves no remainder.</summary>
+    public bool IsMultipleOf(JsonNumber divisor)
+    {
+        var exponent = Math.Min(Exponent, divisor.Exponent);
+        return (Scale(exponent) % divisor.Scale(exponent)).IsZero;
+    }
+
     /// <summary>Computes the exact sum. Returns false if it is out of range or has too many digits.</summary>
     public static bool TryAdd(JsonNumber left, JsonNumber right, out JsonNumber sum)
     {

@@ -65,6 +65,8 @@ internal sealed class ArgumentSchema(string json, Func<bool> hasTime)
     private IEnumerable<SchemaFault> CheckKeywords(SchemaValue value, JsonObject schema, int depth)
     {
         if (ValueRules.FindViolation(value, schema) is { } violation) return [value.CreateError(violation)];
+        if (value.IsResolved && schema["not"] is { } excluded && !Check(value, excluded, depth).Any())
+            return [value.CreateError("is not allowed.")];
         return CheckChildren(value, schema, depth)
             .Concat((schema["allOf"] as JsonArray ?? []).SelectMany(part => Check(value, part, depth)))
             .Concat(CheckAlternatives(value, schema["anyOf"] as JsonArray ?? [], depth, isExclusive: false))
@@ -81,9 +83,16 @@ internal sealed class ArgumentSchema(string json, Func<bool> hasTime)
 
     private IEnumerable<SchemaFault> CheckMember(SchemaValue value, string name, JsonObject schema, int depth)
     {
+        if (value.IsResolved && schema["propertyNames"] is { } names && Check(new(name, [], isResolved: true), names, depth).Any())
+            return [value.Member(name).CreateError("has a name that is not allowed.")];
         var known = schema["properties"] as JsonObject ?? [];
-        if (known.TryGetPropertyValue(name, out var memberSchema)) return Check(value.Member(name), memberSchema, depth);
-        var additional = schema.ContainsKey("patternProperties") ? null : schema["additionalProperties"];
+        var patterns = schema["patternProperties"] as JsonObject ?? [];
+        var matching = patterns.Where(pattern => value.IsResolved && SchemaPattern.IsMatch(name, pattern.Key))
+            .Select(static pattern => pattern.Value).ToList();
+        if (known.TryGetPropertyValue(name, out var memberSchema)) matching.Add(memberSchema);
+        if (matching.Count > 0) return matching.SelectMany(part => Check(value.Member(name), part, depth));
+        // Only an attempt's check evaluates the patterns.
+        var additional = patterns.Count > 0 && !value.IsResolved ? null : schema["additionalProperties"];
         return IsFalse(additional)
             ? [UnknownMemberError(value, name, [.. known.Select(static property => property.Key)])]
             : Check(value.Member(name), additional, depth);
@@ -92,7 +101,8 @@ internal sealed class ArgumentSchema(string json, Func<bool> hasTime)
     private IEnumerable<SchemaFault> CheckItem(SchemaValue value, int index, JsonObject schema, int depth)
     {
         var tupleSchemas = (schema["prefixItems"] ?? schema["items"]) as JsonArray;
-        return Check(value.Item(index), index < tupleSchemas?.Count ? tupleSchemas[index] : schema["items"], depth);
+        var rest = schema["items"] is JsonArray && value.IsResolved ? schema["additionalItems"] : schema["items"];
+        return Check(value.Item(index), index < tupleSchemas?.Count ? tupleSchemas[index] : rest, depth);
     }
 
     // If no alternative matches, the error is reported for the first alternative that matched most deeply, which is probably the intended

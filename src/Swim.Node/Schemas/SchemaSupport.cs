@@ -13,8 +13,8 @@ internal static class SchemaSupport
 {
     private static readonly string[] Unsupported =
     [
-        "not", "if", "contains", "multipleOf", "uniqueItems", "additionalItems", "unevaluatedItems", "patternProperties", "propertyNames",
-        "unevaluatedProperties", "dependencies", "dependentRequired", "dependentSchemas", "$dynamicRef", "$recursiveRef",
+        "if", "contains", "unevaluatedItems", "unevaluatedProperties", "dependencies", "dependentRequired", "dependentSchemas",
+        "$dynamicRef", "$recursiveRef",
     ];
 
     /// <summary>Returns a sentence about the first such rule, or null if there is none.</summary>
@@ -45,9 +45,9 @@ internal static class SchemaSupport
     private static JsonNode?[] SubschemasOf(JsonObject schema, string keyword) => (keyword, schema[keyword]) switch
     {
         ("$ref", var pointer) => [ArgumentSchema.Resolve(schema, ValueRules.TextOf(pointer) ?? "")],
-        ("properties", JsonObject members) => [.. members.Select(static member => member.Value)],
+        ("properties" or "patternProperties", JsonObject members) => [.. members.Select(static member => member.Value)],
         ("items" or "prefixItems" or "allOf" or "anyOf" or "oneOf", JsonArray parts) => [.. parts],
-        ("items" or "additionalProperties", var part) => [part],
+        ("items" or "additionalItems" or "additionalProperties" or "propertyNames" or "not", var part) => [part],
         _ => [],
     };
 
@@ -57,6 +57,9 @@ internal static class SchemaSupport
         "enum" => value is JsonArray,
         "required" => value is JsonArray names && names.All(static name => ValueRules.TextOf(name) is not null),
         "properties" => value is JsonObject,
+        "patternProperties" => value is JsonObject members && members.All(static member => IsPattern(member.Key)),
+        "uniqueItems" => value?.GetValueKind() is JsonValueKind.True or JsonValueKind.False,
+        "multipleOf" => ValueRules.ExactOf(value) is { Coefficient.Sign: > 0 },
         "prefixItems" or "allOf" or "anyOf" or "oneOf" => value is JsonArray { Count: > 0 },
         "minimum" or "maximum" or "exclusiveMinimum" or "exclusiveMaximum" or "minLength" or "maxLength" or "minItems" or "maxItems"
             or "minProperties" or "maxProperties" => value?.GetValueKind() == JsonValueKind.Number,

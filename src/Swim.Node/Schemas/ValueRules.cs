@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
 namespace Swim.Node.Schemas;
@@ -29,8 +30,12 @@ internal static class ValueRules
             { IsLiteral: true } => CheckRange(value.Node, schema) ?? CheckString(value, schema),
             _ => null,
         };
+        if (value.IsResolved) error ??= CheckMultiple(value.Node, schema["multipleOf"]) ?? CheckUniqueness(value.Node, schema);
         return error is null ? null : new Wording(error);
     }
+
+    public static JsonNumber? ExactOf(JsonNode? node) =>
+        node?.GetValueKind() == JsonValueKind.Number && JsonNumber.TryParse(node.ToJsonString(), out var number) ? number : null;
 
     public static string? TextOf(JsonNode? node) => node?.GetValueKind() == JsonValueKind.String ? node.GetValue<string>() : null;
 
@@ -89,6 +94,17 @@ internal static class ValueRules
         if (Compare(number, schema["exclusiveMinimum"]) <= 0) return $"must be more than {schema["exclusiveMinimum"]}.";
         return Compare(number, schema["exclusiveMaximum"]) >= 0 ? $"must be less than {schema["exclusiveMaximum"]}." : null;
     }
+
+    private static string? CheckMultiple(JsonNode? number, JsonNode? factor) =>
+        ExactOf(factor) is { Coefficient.Sign: > 0 } divisor && ExactOf(number)?.IsMultipleOf(divisor) == false
+            ? $"must be a multiple of {factor}."
+            : null;
+
+    private static string? CheckUniqueness(JsonNode? list, JsonObject schema) =>
+        list is JsonArray items && schema["uniqueItems"]?.GetValueKind() == JsonValueKind.True
+        && items.DistinctBy(CanonicalJson.ToText).Count() < items.Count
+            ? "has the same element more than once."
+            : null;
 
     // `minSize` and `maxSize` are the smallest and the largest way to measure the value. The limits come from the schema.
     private static string? CheckSize(int minSize, int maxSize, JsonObject schema, string keyword, string units)

@@ -49,7 +49,7 @@ internal sealed class RandomSchemas(int seed, bool isDraft7)
         return schema;
     }
 
-    private (string, JsonNode?) Assertion() => _random.Next(9) switch
+    private (string, JsonNode?) Assertion() => _random.Next(10) switch
     {
         0 => ("type", One(Types)),
         1 => ("type", new JsonArray([.. Some(Types).DefaultIfEmpty("null")])),
@@ -59,6 +59,7 @@ internal sealed class RandomSchemas(int seed, bool isDraft7)
         5 => (One("min", "max") + One("Length", "Items", "Properties"), _random.Next(4)),
         6 => ("pattern", One(Patterns)),
         7 => ("required", new JsonArray([.. Some(Names)])),
+        8 => ("multipleOf", JsonNode.Parse(One("2", "0.5"))),
         _ => ("uniqueItems", true),
     };
 
@@ -66,8 +67,8 @@ internal sealed class RandomSchemas(int seed, bool isDraft7)
     {
         0 => ("properties", Members(Names, part)),
         1 => ("patternProperties", Members(["^a", "d$"], part)),
-        2 => ("additionalProperties", part()),
-        3 => ("items", part()),
+        2 => (One("additionalProperties", "propertyNames"), part()),
+        3 => (isDraft7 ? One("items", "additionalItems") : "items", part()),
         4 => (isDraft7 ? "items" : "prefixItems", List(_random.Next(1, 3), part)),
         5 => (One("allOf", "anyOf", "oneOf"), List(_random.Next(1, 4), part)),
         _ => (One("not", "if", "then", "else", "contains"), part()),

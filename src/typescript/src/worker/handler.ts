@@ -79,7 +79,7 @@ export interface HandlerOptions {
 
   /**
    * A JSON Schema against which nodes validate the arguments, at submission and before each attempt. The worker fails to start if the
-   * schema has a rule that nodes don't support, such as `not` or `multipleOf`.
+   * schema has a rule that nodes don't support, such as `if` or `contains`.
    */
   inputSchema?: object | undefined;
 }
