@@ -26,22 +26,13 @@ internal static class ApprovalSignalCheck
             ? new Refused(
                 RefusalReason.FailedPrecondition, UnclearAnswer,
                 $"'{signal.Name}' is an approval, and this payload is neither a clear yes nor a clear no. {ApprovalAnswer.Examples}")
-            : CheckName(mailbox, signal.Name) ?? CheckContradiction(mailbox, signal);
+            : CheckContradiction(mailbox, signal);
 
     private static Refused? CheckContradiction(WorkflowCells mailbox, EventValue signal) =>
         mailbox.Method is null && ApprovalAnswer.Of(signal.Payload) is { } isYes && StandingAnswer.Contradicts(mailbox, signal.Name, isYes)
             ? new Refused(RefusalReason.FailedPrecondition, AlreadyAnswered, isYes
                 ? $"'{signal.Name}' was already rejected, and that answer stands. To ask again, retry the task once it has failed."
                 : $"'{signal.Name}' was already approved, and that answer stands. To stop the work, cancel the run.")
-            : null;
-
-    // In a loop, each approval has its own name, so the default name of `swim approve` would be stored without any effect.
-    private static Refused? CheckName(WorkflowCells mailbox, string name) =>
-        mailbox.Method is null && WaitTerms.SuggestsApproval(name) && mailbox.Definition!.EventWaits.ComputedApproval is { } awaited
-        && mailbox.Tree().All(cells => cells.Definition!.EventWaits.NeedsAnswer(name) is null)
-            ? new Refused(
-                RefusalReason.FailedPrecondition, "UNKNOWN_EVENT",
-                $"No task of the workflow waits for '{name}'. Its approvals are named '{awaited}', so pass the name of one of them.")
             : null;
 
     private static bool NeedsAnswer(WorkflowCells mailbox, string name)

@@ -63,9 +63,10 @@ internal static class SignalStore
     /// <summary>Stores a new signal and returns null, or returns the reason to reject it.</summary>
     public static Refused? TryStore(RunWriter writes, WorkflowCells mailbox, EventValue signalEvent, WorkflowId sender)
     {
-        if ((CheckNameIsAwaited(mailbox.Definition!, signalEvent.Name) ?? CheckAcceptsSignals(mailbox)) is { } rejection) return rejection;
+        if (CheckAcceptsSignals(mailbox) is { } rejection) return rejection;
         if (sender != default && mailbox.Definition!.Kind == WorkflowKind.Job) return NotForJobs;
-        if (ApprovalSignalCheck.Validate(mailbox, signalEvent) is { } unclear) return unclear;
+        if ((SignalNameCheck.Validate(mailbox, signalEvent) ?? ApprovalSignalCheck.Validate(mailbox, signalEvent)) is { } invalid)
+            return invalid;
 
         // A run's signal may exceed the memory of an owner, but not the recipient's share of it.
         var full = writes.Memory.ValidateAddition(mailbox, signalEvent.Payload.Length);
@@ -136,14 +137,4 @@ internal static class SignalStore
             new(RefusalReason.FailedPrecondition, "TOO_MANY_EVENTS", $"The workflow has {EventValue.CountMax} events, which is the limit."),
         _ => null,
     };
-
-    // Otherwise a misspelled name would be accepted, and nothing would happen.
-    private static Refused? CheckNameIsAwaited(WorkflowDefinition definition, string name)
-    {
-        var names = definition.EventNames;
-        if (names is null || names.Contains(name)) return null;
-        var known = names.Count == 0 ? "It has no 'wait_for' with an event." : $"It waits for {string.Join(", ", names.Take(10))}.";
-        return new Refused(RefusalReason.FailedPrecondition, "UNKNOWN_EVENT",
-            $"No task of the workflow waits for '{name}'. {known}{NearestName.Suggest(name, names)}");
-    }
 }

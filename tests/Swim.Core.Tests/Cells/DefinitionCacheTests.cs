@@ -71,7 +71,7 @@ public sealed class DefinitionCacheTests
         read.Kind,
         read.IsDelayed,
         read.Added,
-        read.EventNames,
+        read.EventWaits.Names,
         read.Secrets,
     });
 

@@ -93,14 +93,6 @@ internal sealed record WorkflowDefinition(
     /// <summary>The number of tasks in each element of a loop.</summary>
     internal int TasksPerElement => Template?.Tasks.Count ?? 1;
 
-    /// <summary>
-    /// The names of the events that the workflow and its children wait for. It is null if they can't be known, because a name is computed
-    /// at run time or a handler may return a workflow.
-    /// </summary>
-    internal SortedSet<string>? EventNames => Shared is not null
-        ? Shared.EventNames
-        : (field ??= new(AllTasks.Select(EventOf).OfType<string>(), StringComparer.Ordinal)).Contains("") ? null : field;
-
     /// <summary>The waits of the workflow and its nested bodies, by their event.</summary>
     internal EventWaitIndex EventWaits => field ??= Shared?.EventWaits ?? new(Template ?? this);
 
@@ -137,11 +129,6 @@ internal sealed record WorkflowDefinition(
         if (Shared is not null) return Shared.Find(id) is { } found ? Tasks[found.Index] : null;
         return (_taskById ??= Tasks.ToDictionary(static task => task.Id, StringComparer.Ordinal)).GetValueOrDefault(id);
     }
-
-    // Returns the event that a task waits for, null if there is none, or an empty string if it can't be known.
-    private static string? EventOf(TaskDefinition task) => task.Need.IsForWorker ? ""
-        : WaitTerms.EventOf(task) is not { } name ? null
-        : ValueTemplate.IsIn(name) ? "" : name;
 }
 
 /// <summary>

@@ -20,10 +20,14 @@ internal sealed class EventWaitIndex
         ];
     }
 
-    /// <summary>Gets the name, as written, of an approval whose name is computed, or null.</summary>
-    public string? ComputedApproval => _computed.Select(static computed => (computed.Wait, Name: WaitTerms.EventOf(computed.Wait)!))
-        .Where(static computed => WaitTerms.IsApproval(computed.Wait, computed.Name))
-        .Select(static computed => ValueTemplate.ToShown(computed.Name)).FirstOrDefault();
+    /// <summary>Gets the names of the events, as they are written.</summary>
+    public IEnumerable<string> Names => Waits.Select(static wait => ValueTemplate.ToShown(WaitTerms.EventOf(wait)!));
+
+    /// <summary>Gets a value indicating whether any of the waits is an approval.</summary>
+    public bool HasApproval => Waits.Any(static wait => WaitTerms.IsApproval(wait, WaitTerms.EventOf(wait)!));
+
+    private IEnumerable<TaskDefinition> Waits =>
+        _byLiteralName.SelectMany(static waits => waits).Concat(_computed.Select(static computed => computed.Wait));
 
     /// <summary>Returns whether a signal with this name must be a yes or a no, or null if no wait can have that name.</summary>
     public bool? NeedsAnswer(string name)
