@@ -67,7 +67,8 @@ public sealed class CommandRunner(Terminal terminal, ConnectionOptions connectio
             var timeout = connection.Timeout(parsed) ?? defaultTimeout;
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
             deadline.CancelAfter(timeout);
-            var options = await createOptions(deadline.Token).ConfigureAwait(false);
+            // Someone who has named the wrong address shouldn't wait for the error.
+            var options = await createOptions(deadline.Token).ConfigureAwait(false) with { FailsFast = true };
             // A longer --timeout also extends the timeout of each call. A long-running command keeps the default call timeout, because that
             // is how it detects that its node hangs.
             if (defaultTimeout != Timeout.InfiniteTimeSpan && connection.Timeout(parsed) > options.CallTimeout)

@@ -35,7 +35,7 @@ public sealed class FailedBatchTests
             asked.Add(request.Document);
             throw FakeNode.Refusal(StatusCode.ResourceExhausted, "QUEUE_FULL", "The queue is full.", retryable: true);
         };
-        using var client = node.Client();
+        using var client = new SwimClient(node.Options() with { RoundsMax = 2 });
         var batch = client.NewBatch();
         foreach (var document in new[] { "first", "second" })
             batch.Enqueue(new() { Document = document, IdempotencyKey = "k", IfKeyExists = V1.IfKeyExists.Replace });

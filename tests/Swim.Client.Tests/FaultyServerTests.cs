@@ -24,6 +24,16 @@ public sealed class FaultyServerTests
         Assert.NotEmpty(Assert.Single(node.Answers.Submitted.Select(request => request.IdempotencyKey).Distinct()));
     }
 
+    [Fact]
+    public async Task By_default_a_call_keeps_trying_until_a_server_recovers()
+    {
+        await using var node = await FakeNode.StartAsync();
+        node.Answers.Get = (_, count) => count < 12 ? throw Unavailable() : FakeNode.Finished();
+        using var client = node.Client();
+        Assert.Equal(WorkflowState.Succeeded, (await client.GetAsync("a")).State);
+        Assert.Equal(12, node.Answers.Asked.Count);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
@@ -215,7 +225,7 @@ public sealed class FaultyServerTests
         node.Answers.Get = (_, _) => throw Unavailable();
         foreach (var servers in new ServerAddress[][] { [FakeNode.NobodyAt(), node.Address], [node.Address, FakeNode.NobodyAt()] })
         {
-            using var client = new SwimClient(node.Options() with { Servers = servers });
+            using var client = new SwimClient(node.Options() with { Servers = servers, RoundsMax = 2 });
             Assert.Equal("NO_REPLICA_REACHABLE", (await Assert.ThrowsAsync<SwimException>(() => client.GetAsync("a"))).Code);
         }
     }

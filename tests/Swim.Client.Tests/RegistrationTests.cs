@@ -93,7 +93,7 @@ public sealed class RegistrationTests
     [Fact]
     public async Task A_client_keeps_the_options_it_was_made_with()
     {
-        var options = new SwimClientOptions { Servers = new List<ServerAddress> { FakeNode.NobodyAt() } };
+        var options = new SwimClientOptions { Servers = new List<ServerAddress> { FakeNode.NobodyAt() }, RoundsMax = 1 };
         using var client = new SwimClient(options);
         ((List<ServerAddress>)options.Servers).Clear();
         options.Servers = [];

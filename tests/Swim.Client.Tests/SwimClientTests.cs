@@ -105,7 +105,7 @@ public sealed class SwimClientTests
     public async Task Where_nobody_answers_every_server_is_named()
     {
         var (one, other) = (FakeNode.NobodyAt(), FakeNode.NobodyAt());
-        using var client = new SwimClient(new SwimClientOptions { Servers = [one, other] });
+        using var client = new SwimClient(new SwimClientOptions { Servers = [one, other], CallTimeout = TimeSpan.FromSeconds(1) });
         var failure = await Assert.ThrowsAsync<SwimException>(() => client.MembersAsync());
         Assert.Equal((StatusCode.Unavailable, "UNREACHABLE", true), (failure.Status, failure.Code, failure.Retryable));
         Assert.Contains(one.ToString(), failure.Message, StringComparison.Ordinal);

@@ -8,6 +8,11 @@ namespace Swim.Client;
 /// <remarks>A client copies its options when it is created, so later changes have no effect. See docs/guide/client.md.</remarks>
 public sealed record SwimClientOptions
 {
+    /// <summary>The number of passes for a call that doesn't wait for an outage to end. They take less than a second.</summary>
+    internal const int FastRoundsMax = 4;
+
+    private int? _roundsMax;
+
     /// <summary>Gets the maximum value for every duration in these options, which is one day.</summary>
     public static TimeSpan TimeMax { get; } = TimeSpan.FromDays(1);
 
@@ -96,8 +101,8 @@ public sealed record SwimClientOptions
     public TimeSpan ServerTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Gets or sets the maximum number of passes that a call makes through <see cref="Servers"/>, including the first. The minimum is 1,
-    /// and the default is 4.
+    /// Gets or sets the maximum number of passes that a call makes through <see cref="Servers"/>, including the first. The minimum is 1.
+    /// By default, a call keeps trying until <see cref="CallTimeout"/>, or makes 4 passes if the application has its own node.
     /// </summary>
     /// <remarks>
     /// The client retries when a node is unreachable, times out, returns the gRPC status <c>UNAVAILABLE</c>, or rejects the call with
@@ -105,7 +110,11 @@ public sealed record SwimClientOptions
     /// limits how often an unanswered request is sent. The delay between passes doubles from 100 milliseconds to at most 2 seconds, unless
     /// a node asks for a longer one.
     /// </remarks>
-    public int RoundsMax { get; set; } = 4;
+    public int RoundsMax
+    {
+        get => _roundsMax ?? (FailsFast ? FastRoundsMax : int.MaxValue);
+        set => _roundsMax = value;
+    }
 
     /// <summary>
     /// Gets or sets how long the client keeps waiting for a workflow while the cluster is unavailable, from zero to one day. The default is
@@ -117,6 +126,9 @@ public sealed record SwimClientOptions
     /// methods throw after the first failed call.
     /// </remarks>
     public TimeSpan FollowPatience { get; set; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>Gets or sets a value indicating whether <see cref="RoundsMax"/> is <see cref="FastRoundsMax"/> unless it is set.</summary>
+    internal bool FailsFast { get; set; }
 
     /// <summary>Gets or sets the retry delay after the first failed pass through <see cref="Servers"/>. Only tests change it.</summary>
     internal TimeSpan BackoffMin { get; set; } = TimeSpan.FromMilliseconds(100);

@@ -31,6 +31,9 @@ internal static class CallFailure
         failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded || IsBrokenConnection(failure)
         || ErrorOf(failure)?.Code is Busy or QueueFull or "RATE_LIMITED";
 
+    /// <summary>Returns true if waiting may help. A failed TLS handshake is nearly always a mistake in the configuration.</summary>
+    public static bool IsTransient(SwimException failure) => failure is { Retryable: true, Code: not "TLS_FAILED" };
+
     /// <summary>Returns true if a node has rejected the request, and would reject it again.</summary>
     public static bool IsPermanentRejection(RpcException failure) => ErrorOf(failure) is { Retryable: false };
 

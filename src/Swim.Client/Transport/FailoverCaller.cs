@@ -20,6 +20,10 @@ namespace Swim.Client;
 internal sealed class FailoverCaller : IDisposable
 {
     private const int PagingTriesMax = 3;
+
+    // A try with less time than this would hide the real cause behind a timeout.
+    private static readonly TimeSpan ShortestTry = TimeSpan.FromMilliseconds(250);
+
     private readonly SwimClientOptions _options;
     private readonly Backoff _backoff;
     private readonly ServerPool _pool;
@@ -162,7 +166,7 @@ internal sealed class FailoverCaller : IDisposable
                 failure = CallFailure.TimeoutAfterRejection(rejection, failure);
             mayHaveArrived = failure.MayHaveArrived |= mayHaveArrived;
             var pause = _backoff.After(round, failure.RetryAfter);
-            if (round >= _options.RoundsMax || pause >= budget.Remaining || CallFailure.NeedsMemberThatIsDown(failure)) throw failure;
+            if (!HasRoundAfter(round, failure) || pause + ShortestTry >= budget.Remaining) throw failure;
             ClientLog.Pausing(Log, round, pause, failure.Code);
             await Task.Delay(pause, _options.Clock, cancel).ConfigureAwait(false);
         }
@@ -260,6 +264,9 @@ internal sealed class FailoverCaller : IDisposable
                 WorkflowsOf(invoker).SubmitWorkflowAsync(invoker is IAcceptsJobs ? request : request.ToWire(), span.AddTo(call)),
             wait, cancel);
     }
+
+    private bool HasRoundAfter(int round, SwimException failure) => round < _options.RoundsMax
+        && (round < SwimClientOptions.FastRoundsMax || CallFailure.IsTransient(failure)) && !CallFailure.NeedsMemberThatIsDown(failure);
 
     private TimeSpan TimeoutOfTry(int round, TimeSpan wait) =>
         _pool.Count == 1 ? TimeSpan.MaxValue : (_options.ServerTimeout * Math.Pow(2, Math.Min(round - 1, 10))) + wait;

@@ -143,6 +143,8 @@ internal sealed class EmbeddedNode(
             return;
         }
 
+        // A call already waits for this node to start or restart.
+        client.FailsFast = true;
         if (off is not null)
         {
             ConfigureLocalOnly(client, IPAddress.Loopback.ToString());

@@ -77,6 +77,7 @@ internal sealed class TestNodes : IApplicationNode, ISimulatedNodes, IHostedServ
         (client.Token, client.TokenFile, client.TokenProvider) = ("", null, null);
         // Waiting in real time between retries doesn't help, because the virtual clock doesn't advance meanwhile.
         client.BackoffMin = client.BackoffMax = TimeSpan.FromMilliseconds(1);
+        client.FailsFast = true;
     }
 
     public SwimClient ClientOf(int node) => new(
