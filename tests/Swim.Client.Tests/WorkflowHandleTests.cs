@@ -70,6 +70,19 @@ public sealed partial class WorkflowHandleTests
     }
 
     [Fact]
+    public async Task The_error_of_a_job_speaks_of_its_handler()
+    {
+        await using var node = await FakeNode.StartAsync();
+        var ended = Ended("", WorkflowState.Failed);
+        ended.Tasks.Clear();
+        ended.Tasks.Add(new V1.Task { Id = "swim-job", State = TaskState.Failed, Attempt = 2 });
+        node.Answers.Get = (_, _) => ended;
+        using var client = node.Client();
+        var failure = await Assert.ThrowsAsync<WorkflowFailedException>(() => client.Workflow("a").ResultAsync<int>());
+        Assert.Contains("FAILED: its handler failed in attempt 2", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_cancelled_workflow_throws_though_no_task_failed()
     {
         await using var node = await FakeNode.StartAsync();

@@ -45,7 +45,9 @@ public sealed class BlockedHandlerTests(ITestOutputHelper output) : ConformanceC
         var healthyHeartbeats = received.Items.Count(IsHealthy);
         await blocking.AssertStillRunsAsync();
         await received.WaitAsync("a heartbeat that isn't stalled", IsHealthy, skip: healthyHeartbeats);
-        Expect.Output("1", await once.FinishAsync());
+        var finalOfOnce = await once.FinishAsync();
+        if (final.Stopped) Assert.True(finalOfOnce is { Stopped: true, NotStarted: true });
+        else Expect.Output("1", finalOfOnce);
         Expect.Output("8", await session.RunAsync("test:echo", new { value = 8 }));
 
         static bool IsHeartbeat(WorkerMessage message) => message.Heartbeat;

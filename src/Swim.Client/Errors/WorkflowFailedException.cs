@@ -53,6 +53,8 @@ public sealed class WorkflowFailedException : Exception
             return workflow.SupersededBy is [_, ..] holder ? $"{outcome}. Workflow {holder} has replaced it." : $"{outcome}.";
         var otherFailures = workflow.Tasks.Count(static task => task.State == TaskState.Failed) - 1;
         var error = first.Error is { } taskError ? $"{taskError.Code}: {taskError.Message}" : "no reason given";
-        return $"{outcome}: task '{first.Id}' failed in attempt {first.Attempt}: {error}{(otherFailures > 0 ? $" (and {otherFailures} more)" : "")}";
+        var subject = first.Id == Jobs.JobDocument.TaskId ? "its handler" : $"task '{first.Id}'";
+        var more = otherFailures > 0 ? $" (and {otherFailures} more)" : "";
+        return $"{outcome}: {subject} failed in attempt {first.Attempt}: {error}{more}";
     }
 }

@@ -8,7 +8,7 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Remembers the handlers that executors report as running although their attempts have finished, and rejects a manual retry beside them.
+/// Remembers the handlers that executors report as running although they were told to stop, and rejects a manual retry beside them.
 /// </summary>
 internal sealed class AbandonedHandlerTable(TurnContext turn, CellStore store)
 {
@@ -36,6 +36,10 @@ internal sealed class AbandonedHandlerTable(TurnContext turn, CellStore store)
             if (turn.Now.Ticks >= expiry) _expiryByAttempt.Remove(attempt);
         }
     }
+
+    /// <summary>Returns the numbers of the workflow's attempts whose handlers are still running, by the index of their task.</summary>
+    public ILookup<int, int> AttemptsOf(WorkflowId workflow) => _expiryByAttempt.Keys.Where(attempt => attempt.Workflow == workflow)
+        .ToLookup(static attempt => attempt.Task, static attempt => attempt.Attempt);
 
     /// <summary>Selects the tasks to retry. Returns a rejection if there are none, or if the handler of one is still running.</summary>
     public Refused? Validate(WorkflowCells target, RetrySelection selection)

@@ -18,12 +18,17 @@ internal sealed partial class Explainer
         return explanation with { Tasks = [.. explanation.Tasks, handler] };
     }
 
-    // A held decision can concern a running task, which isn't listed otherwise.
+    // A held decision or a handler that doesn't stop can concern a running or finished task, which isn't listed otherwise.
     private List<TaskDefinition> WaitingOrHeldTasksOf(WorkflowCells cells, RunState run)
     {
         var held = planner.Holds.PendingOf(cells.Id).Select(static decision => decision.Subject.Task).ToHashSet();
         var isStopping = FindPendingStop(cells) is not null;
-        return [.. run.Definition.Tasks.Where(task => IsWaiting(cells, task) || (run[task.Index] == TaskState.Running && IsHeld(task)))];
+        var overdue = abandoned.AttemptsOf(cells.Id);
+        return
+        [
+            .. run.Definition.Tasks.Where(task =>
+                IsWaiting(cells, task) || overdue.Contains(task.Index) || (run[task.Index] == TaskState.Running && IsHeld(task))),
+        ];
 
         bool IsHeld(TaskDefinition task) =>
             isStopping || held.Contains(task.Index) || ExplainHeldFailure(cells, task, TaskState.Running) is not null;

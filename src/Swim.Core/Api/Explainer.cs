@@ -16,7 +16,7 @@ namespace Swim.Core.Api;
 /// </summary>
 internal sealed partial class Explainer(
     TurnContext turn, CellStore store, OwnerMemoryMonitor memory, IPlannerState planner, PlannerRole plannerRole,
-    JournalAgreement agreement, HeldDecisionText heldText)
+    JournalAgreement agreement, HeldDecisionText heldText, AbandonedHandlerTable abandoned)
 {
     private const int ListedMax = 16;
 
@@ -52,9 +52,15 @@ internal sealed partial class Explainer(
         var ahead = planner.Waiting.Queue.AheadOf(first.Select(task => new TaskRef(cells.Id, task.Index)));
         var shown = first.ConvertAll(
             task => ExplainTask(cells, cells.Run!, task, ahead.TryGetValue(new(cells.Id, task.Index), out var count) ? count : null));
-        shown = shown.ConvertAll(WithBrokenLinks);
+        var overdue = abandoned.AttemptsOf(cells.Id);
+        shown = [.. shown.Zip(first, (explanation, task) => WithOverdueHandler(WithBrokenLinks(explanation), overdue[task.Index]))];
         return new Explained(requested.Id, requested.Run!.Outcome, turn.Self, PlannerOf(cells), shown, tasks.Count - shown.Count);
     }
+
+    private static TaskExplanation WithOverdueHandler(TaskExplanation task, IEnumerable<int> attempts) =>
+        attempts.DefaultIfEmpty().Max() is > 0 and var attempt
+            ? task with { Text = $"{task.Text} The handler of attempt {attempt} is still running after its timeout or cancellation." }
+            : task;
 
     // These waits end with a message from another node, which a broken link may be holding up.
     private TaskExplanation WithBrokenLinks(TaskExplanation task) =>
@@ -103,7 +109,8 @@ internal sealed partial class Explainer(
             : $"Skipped. {FlowText.SkipReasonOf(cells, task).Message}";
 
     private static string DescribeAttemptEnd(WorkflowCells cells, TaskDefinition task, TaskStatus status) =>
-        cells.IsSnoozed(task.Index, status) ? "has put its work off"
+        status.Detail.Failure.Code == LossPolicy.NotStarted ? "was handed back by its worker"
+        : cells.IsSnoozed(task.Index, status) ? "has put its work off"
         : status.Detail.Failure.Code is [_, ..] code ? $"failed ({code})"
         : "was interrupted";
 

@@ -34,14 +34,15 @@ internal sealed class CommandComponents
         Finder = new WorkflowFinder(turn, store);
         Gets = new GetServer(turn, store, replicator.Acks, replicator.Pusher, Finder);
         var heldText = new HeldDecisionText(turn, components.Planner.Holds.Checker, replicator.RepairedPeers);
-        Explainer = new Explainer(turn, store, writes.Memory, components.Planner, components.PlannerRole, components.Agreement, heldText);
+        _abandoned = new AbandonedHandlerTable(turn, store);
+        Explainer = new Explainer(
+            turn, store, writes.Memory, components.Planner, components.PlannerRole, components.Agreement, heldText, _abandoned);
         HeldWork = new HeldWorkMonitor(turn, store, components.Planner.Holds, heldText);
         MethodMonitor = new MethodHealthMonitor(turn, store, components.Runs, components.Agreement);
         var quorum = new QuorumChanges(turn, writes, components.PlannerRole, components.Agreement);
         var keyHistory = new KeyHistory(turn, store, writes);
         _parked = new ParkedCommandTable(turn, store);
         var redirector = new RunRedirector(turn, store, _parked);
-        _abandoned = new AbandonedHandlerTable(turn, store);
         Changes = new WorkflowChangeServer(
             turn, writes, Finder, _durabilityWaits, components.DuePlans, components.PlannerRole, quorum, keyHistory,
             redirector, components.Planner.Holds, components.Planner.Keys.Absences, _abandoned);

@@ -55,6 +55,12 @@ class FailoverTests(unittest.TestCase):
         self.assertEqual(self.requests[1], self.requests[2])
         self.assertTrue(self.requests[1].request_id)
 
+    def test_the_error_of_a_job_speaks_of_its_handler(self) -> None:
+        task = {"id": "swim-job", "state": "TASK_STATE_FAILED", "attempt": 2, "error": {"code": "BROKEN", "message": "No."}}
+        swim = self.start(GetWorkflow=lambda _: {"workflow_id": ID, "state": "WORKFLOW_STATE_FAILED", "tasks": [task]})
+        with self.assertRaisesRegex(SwimError, "Its handler failed in attempt 2: No."):
+            swim.result(ID)
+
     def test_a_permanent_error_is_not_retried(self) -> None:
         with self.assertRaisesRegex(SwimError, "BROKEN"):
             self.start(FindWorkflow=lambda _: _messages._Error(code="BROKEN")).find("key")

@@ -40,14 +40,14 @@ class HeaderTests(AttemptCase):
         request = copies[0].run(JobRequest("a:b")._finalize, "")
         self.assertEqual(({}, ""), (dict(request.headers), request.enqueued_by))
 
-    def test_a_failure_handler_marks_what_it_enqueues(self) -> None:
+    def test_a_failure_handler_passes_on_the_mark_that_the_node_has_set(self) -> None:
         def enqueue(job: Context, **failure: object) -> dict[str, str]:
             return dict(JobRequest("a:b")._finalize("").headers)
 
         report = {"attempts": 1, "code": "E", "id": "w", "key": None, "message": "", "name": "a:c"}
-        for arguments, expected in [(report, {"swim-from-report": "1"}), ({"failure": report}, {})]:
-            self.start(enqueue, "swim-job", {"arguments_json": json.dumps(arguments)})
-            self.assertEqual(expected, json.loads(self.outcome().output_json))
+        for headers in [{"swim-from-report": "1"}, {}]:
+            self.start(enqueue, "swim-job", {"arguments_json": json.dumps(report), "headers": headers})
+            self.assertEqual(headers, json.loads(self.outcome().output_json))
 
     def test_the_trace_passes_on(self) -> None:
         self.assertEqual([], trace_metadata())

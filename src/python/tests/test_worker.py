@@ -89,16 +89,16 @@ class WorkerTests(unittest.TestCase):
             self.assertFalse(stream.next().stalled)
             _executor._STALL_TICKS = 5
             self.assertTrue(stream.next().stalled)
-            self.assertTrue(stream.next().not_started)
+            self.assertEqual({"waiting", "once"}, {message.token for message in (stream.next(), stream.next()) if message.not_started})
             stream.reply(token="late", assignment={"tool": "a:b"})
             self.assertTrue(stream.next().not_started)
             self.gate.set()
-            missing = {("heartbeat", ""), ("output_json", "running"), ("output_json", "once")}
+            missing = {("heartbeat", ""), ("output_json", "running")}
             while missing:
                 message = stream.next()
                 if not message.stalled:
                     missing.discard((message.WhichOneof("kind"), message.token))
-        self.assertEqual(2, self.calls)
+        self.assertEqual(1, self.calls)
         self.assertRegex(logs.output[0], "(?s)a:b is blocking.*in block")
 
     def test_attempts_survive_a_new_token_even_if_it_is_rejected(self) -> None:

@@ -153,13 +153,13 @@ test('a workflow from an older copy fails instead of being stored as a result', 
   assert.equal((await run(() => ({ document: 'tasks: []' }))).case, 'outputJson');
 });
 
-test('the work that a failure handler enqueues is marked', async () => {
+test('the work that a failure handler enqueues inherits the mark that the node has set', async () => {
   const report = { attempts: 1, code: 'BROKEN', id: 'a'.repeat(32), key: '', message: 'It said "no".', name: 'a:b' };
-  const headersOf = async (args) =>
-    (await run(() => jobRequest('a:b', {}, {}, '').headers, [], { taskId: 'swim-job', argumentsJson: JSON.stringify(args) })).value;
+  const task = { taskId: 'swim-job', argumentsJson: JSON.stringify(report) };
+  const headersOf = async (headers) => (await run(() => jobRequest('a:b', {}, {}, '').headers, [], { ...task, headers })).value;
 
-  assert.equal(await headersOf(report), '{"swim-from-report":"1"}');
-  assert.equal(await headersOf({ ...report, other: 1 }), '{}');
+  assert.equal(await headersOf({ 'swim-from-report': '1' }), '{"swim-from-report":"1"}');
+  assert.equal(await headersOf({}), '{}');
 });
 
 test('after SIGTERM, the process exits unless the application listens too', { skip: process.platform === 'win32' }, () => {

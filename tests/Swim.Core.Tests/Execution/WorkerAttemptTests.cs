@@ -85,6 +85,21 @@ public sealed class WorkerAttemptTests
         Assert.Equal((expected, isNotStarted ? 1 : 0), (LogOf(attempt).Task.State, _node.Assigned.Count));
     }
 
+    [Theory]
+    [InlineData("", """{"swim-from-report":"1"}""")]
+    [InlineData("""{"swim-report-limit":"2 a:b","tenant":"7"}""", """{"swim-from-report":"1","tenant":"7"}""")]
+    public void The_call_of_a_failure_handler_is_marked(string headers, string expected)
+    {
+        _node.Connect();
+        _node.Ask(_node.Submission() with { Options = new() { FailureHandler = "a:b", Headers = Encoding.UTF8.GetBytes(headers) } });
+        _node.Pass(2_000);
+
+        _node.End(_node.Assigned.Dequeue(), hasFailed: true);
+        _node.Pass(2_000);
+
+        Assert.Equal(expected, Encoding.UTF8.GetString(_node.Assigned.Single().Dispatch.ForWorker!.Headers.Span));
+    }
+
     [Fact]
     public void Progress_is_a_sign_of_life_and_is_shown_without_a_write()
     {

@@ -12,6 +12,8 @@ internal sealed class FollowUpsChecker(Transcript transcript) : IChecker
     /// <summary>The headers of every job that has a failure handler.</summary>
     public static readonly byte[] Headers = [.. """{"tenant":"7"}"""u8];
 
+    private static readonly byte[] ReportHeaders = [.. """{"swim-from-report":"1","tenant":"7"}"""u8];
+
     public string Name => "FollowUpsFollow";
 
     public bool IsEventual => true;
@@ -30,7 +32,7 @@ internal sealed class FollowUpsChecker(Transcript transcript) : IChecker
             if (ends[$"{id}"].Any(at => !ends[$"{parent}"].Any(before => before <= at))) return $"{id} ran before the success of {parent}";
         }
 
-        if (transcript.Reports.Find(static report => !report.Headers.Span.SequenceEqual(Headers)) is { } bare)
+        if (transcript.Reports.Find(static report => !report.Headers.Span.SequenceEqual(ReportHeaders)) is { } bare)
             return $"the report of {bare.Id} lacks its headers";
         return Watched.Select(transcript.Find).OfType<Job>().Where(job => IsUnreported(cluster, job))
             .Select(static job => $"{job} has failed, and its handler was not told").FirstOrDefault();

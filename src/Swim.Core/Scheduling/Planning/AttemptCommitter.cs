@@ -19,6 +19,10 @@ internal sealed class AttemptCommitter(
     private static readonly TaskFailure UnexpectedDecision = new(DecisionValidator.Invalid, "Only a task with 'replay' takes a decision.",
         false);
 
+    // An interruption would fail an `at_most_once` task. A snooze is stored instead, which permits another attempt and isn't a failure.
+    private static readonly TaskFailure HandBackAsSnooze =
+        LossPolicy.HandBack with { IsSnooze = true, RetryAfter = TimeSpan.FromMilliseconds(200) };
+
     /// <summary>Stores an attempt's outcome. Returns false if that isn't possible here yet, so the executor must send it again.</summary>
     public bool Commit(NodeId executor, AttemptEnded ended)
     {
@@ -30,6 +34,8 @@ internal sealed class AttemptCommitter(
         ended = AttemptMasks.Hide(cells, ended);
         if (!task.IsReplayed && ended.Outcome.Kind == AttemptOutcomeKind.Succeeded && DecisionAnswer.IsEncodedIn(ended.Outcome.Output))
             ended = ended with { Outcome = AsFailure(ended.Outcome, UnexpectedDecision) };
+        if (task is { AtMostOnce: true, IsReplayed: false } && IsHandBack(ended))
+            ended = ended with { Outcome = ended.Outcome with { Kind = AttemptOutcomeKind.Failed, Failure = HandBackAsSnooze } };
 
         // The outcome is recorded for compensation first, because even an outdated attempt may have had an effect.
         if (!flow.Rollbacks.Effects.TryRecordOutcome(cells, ended)) return false;
@@ -141,6 +147,10 @@ internal sealed class AttemptCommitter(
 
         claims.Untrack(ended.Attempt);
     }
+
+    // Only the worker can know that it hasn't called the handler.
+    private static bool IsHandBack(AttemptEnded ended) =>
+        ended is { IsFromWorker: true, Outcome: { Kind: AttemptOutcomeKind.Stopped, Failure.Code: LossPolicy.NotStarted } };
 
     private TaskDefinition? TaskOf(AttemptId attempt) => store.Find(attempt.Workflow)?.Definition?.Tasks.ElementAtOrDefault(attempt.Task);
 

@@ -100,5 +100,6 @@ class ResultWaiter:
         if (task := await first_task_in(self._caller, run, namespace, "FAILED")) is None:
             successor = f" Workflow {run.superseded_by} has replaced it." if run.superseded_by else ""
             raise WorkflowFailedError(state, f"{summary}.{successor}", workflow_id=run.workflow_id, state=state)
-        message = f"{summary}. The task {task.id} failed in attempt {task.attempt}: {task.error.message}"
+        subject = "Its handler" if task.id == "swim-job" else f"The task {task.id}"
+        message = f"{summary}. {subject} failed in attempt {task.attempt}: {task.error.message}"
         raise WorkflowFailedError(task.error.code or state, message, workflow_id=run.workflow_id, state=state, task_id=task.id)

@@ -149,7 +149,7 @@ class Session:
         if was_stalled:
             _log.info("The worker takes tasks again.")
             return
-        count = sum(attempt.hand_back() for attempt in attempts if not attempt.is_at_most_once)
+        count = sum(attempt.hand_back() for attempt in attempts)
         # A worker with one slot can block without delaying another task.
         level = logging.DEBUG if self._hello.total_slots == 1 else logging.WARNING
         _log.log(level, "The worker takes no tasks for now, and has returned %d to the cluster. %s", count, self._executor.describe_stall())
@@ -258,7 +258,7 @@ class Session:
             self._attempts[token] = attempt
             is_stalled = self._is_stalled
         _check_lease(attempt)
-        if is_stalled and not attempt.is_at_most_once:
+        if is_stalled:
             attempt.hand_back()
         else:
             attempt.start()

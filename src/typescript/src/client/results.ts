@@ -88,7 +88,8 @@ function failureOf(workflow: Workflow, state: JobFailedError['state'], task: Tas
   const { workflowId: id, name, rollback, supersededBy } = workflow;
   const { code, message: reason } = task?.error ?? {};
   const outcome = { failed: 'failed', partial: 'partially failed', cancelled: 'was cancelled' }[state];
-  const cause = task ? ` Task '${task.id}' failed in attempt ${task.attempt} with ${code ?? 'no error code'}: ${reason ?? ''}` : '';
+  const subject = task?.id === 'swim-job' ? 'Its handler' : `Task '${task?.id ?? ''}'`;
+  const cause = task ? ` ${subject} failed in attempt ${task.attempt} with ${code ?? 'no error code'}: ${reason ?? ''}` : '';
   const compensation = rollback && rollback.failed > 0 ? ` Its compensation failed too. Run 'swim explain ${id}'.` : '';
   const successor = supersededBy ? ` Workflow ${supersededBy} has replaced it.` : '';
   const message = `${name || 'Workflow'} (${id}) ${outcome}.${successor}${cause}${compensation}`;

@@ -14,7 +14,7 @@ export interface CurrentJob {
 }
 
 /** Marks work that descends from a failure report, and so must not cause another. */
-export const FROM_REPORT_HEADER = 'swim-from-report';
+const FROM_REPORT_HEADER = 'swim-from-report';
 
 // These always pass on.
 const LINEAGE_HEADERS = ['swim-labels', FROM_REPORT_HEADER];

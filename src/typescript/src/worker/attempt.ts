@@ -7,11 +7,10 @@ import { describeWithoutValues, SENSITIVE_HEADER } from '../util/sensitive.js';
 import { show, truncate } from '../util/text.js';
 import type { JobContext } from './context.js';
 import { abortErrorOf, createContext } from './create-context.js';
-import { markReport } from './failure-report.js';
 import type { Handler } from './handler.js';
 import type { Outcome, StopReason, Update } from './messages.js';
 import { runMiddleware, type Middleware } from './middleware.js';
-import { notStarted, outcomeOfError, outcomeOfResult, TEXT_MAX, unfinished } from './outcome.js';
+import { NOT_STARTED, outcomeOfError, outcomeOfResult, TEXT_MAX, unfinished } from './outcome.js';
 import { inSpan } from './span.js';
 import { Throttle } from './throttle.js';
 
@@ -48,12 +47,12 @@ export class Attempt {
     const task = this.#assignment;
     // The attempt may have been stopped while another handler was blocking the thread.
     this.#host.poll();
-    if (this.#isStopped()) return notStarted(task);
+    if (this.#isStopped()) return NOT_STARTED;
     const hasSensitiveValues = Boolean(task.headers[SENSITIVE_HEADER]) || Boolean(handler?.options.sensitive?.length);
     const onError = (thrown: unknown) => this.#onError(thrown, hasSensitiveValues);
     const run = () => this.#callWith(handler, middleware).catch(onError);
     try {
-      return await withCurrentJob(markReport(task), () => inSpan(task, hasSensitiveValues, run));
+      return await withCurrentJob(task, () => inSpan(task, hasSensitiveValues, run));
     } catch (thrown) {
       // The application's tracer has failed to start the span.
       return onError(thrown);

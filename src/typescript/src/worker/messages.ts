@@ -41,7 +41,7 @@ export type ToStream =
   | { readonly type: 'drain' };
 
 export type FromStream =
-  | { readonly type: 'run'; readonly token: string; readonly assignment: Assignment; readonly ticket: bigint | undefined }
+  | { readonly type: 'run'; readonly token: string; readonly assignment: Assignment; readonly ticket: bigint }
   | { readonly type: 'stop'; readonly token: string; readonly reason: StopReason }
   | { readonly type: 'log'; readonly level: keyof Logger; readonly message: string }
   | { readonly type: 'probe' }

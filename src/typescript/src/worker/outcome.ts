@@ -9,7 +9,9 @@ import type { Outcome } from './messages.js';
 /** The length of the longest text that a node reads. */
 export const TEXT_MAX = 8 << 10;
 export const STOPPED: Outcome = { case: 'stopped', value: true };
-const NOT_STARTED: Outcome = { ...STOPPED, notStarted: true };
+
+/** The outcome of an attempt whose handler was never called. */
+export const NOT_STARTED: Outcome = { ...STOPPED, notStarted: true };
 
 const OUTPUT_BYTES_MAX = 2 << 20;
 
@@ -38,11 +40,6 @@ export function outcomeOfResult(result: unknown, tool: string): Outcome {
     throw new InvalidResult(message, { code: 'RESULT_TOO_LARGE' });
   }
   return document === undefined ? { case: 'outputJson', value: json } : { case: 'workflow', value: { document, inputJson: json } };
-}
-
-/** The outcome of an attempt that was stopped before it started. An at-most-once task can be retried after a timeout, but not a stop. */
-export function notStarted({ atMostOnce }: { atMostOnce: boolean }): Outcome {
-  return atMostOnce ? STOPPED : NOT_STARTED;
 }
 
 /** The outcome of a handler that has returned after its signal was aborted. Its work may be incomplete, so only a compensation gets it. */

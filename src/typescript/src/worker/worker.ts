@@ -140,7 +140,7 @@ export class Worker {
     }
   }
 
-  #accept(token: string, assignment: Assignment, ticket: bigint | undefined): void {
+  #accept(token: string, assignment: Assignment, ticket: bigint): void {
     const attempt = new Attempt(assignment, {
       logger: this.#settings.logger,
       isStopping: () => this.#isStopping,
@@ -158,8 +158,7 @@ export class Worker {
     // The handler starts in its own turn of the event loop, because another handler may be polling. That also lets a finished handler
     // report its result before the next one blocks the thread.
     setImmediate(() => {
-      if (ticket === undefined) start();
-      else if (!this.#gate.tryStart(ticket, start)) forget();
+      if (!this.#gate.tryStart(ticket, start)) forget();
     });
   }
 

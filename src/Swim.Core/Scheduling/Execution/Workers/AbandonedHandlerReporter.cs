@@ -4,19 +4,18 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Scheduling;
 
 /// <summary>
-/// Tells a workflow's owners about a handler that runs on after its attempt has finished, so that they reject a manual retry beside it. The
-/// worker isn't released from such an attempt, because it wouldn't report that the handler has returned.
+/// Tells a workflow's owners about a handler that hasn't stopped in time, so that they can explain it, and reject a manual retry beside it.
+/// The worker isn't released from such an attempt, because it wouldn't report that the handler has returned.
 /// </summary>
 internal static class AbandonedHandlerReporter
 {
     private const int PerWorkerMax = 256;
 
-    public static void OnAbandoned(ExecutorContext context, WorkerAttempt attempt)
+    public static void OnOverdue(ExecutorContext context, WorkerAttempt attempt)
     {
         if (attempt.IsDecision || attempt.Worker.Abandoned.Count >= PerWorkerMax) return;
         if (context.Placement.Lowest?.Meta.Level < ClusterVersion.V7) return;
-        attempt.Worker.Abandoned[attempt.Token] = attempt.Id;
-        Send(context, attempt.Id, isRunning: true);
+        if (attempt.Worker.Abandoned.TryAdd(attempt.Token, attempt.Id)) Send(context, attempt.Id, isRunning: true);
     }
 
     public static void OnReturned(ExecutorContext context, Worker worker, string token)
@@ -44,8 +43,8 @@ internal static class AbandonedHandlerReporter
 }
 
 /// <summary>
-/// Says whether the handler of a finished attempt is still running. It is repeated every second, and only sent if every member understands
-/// level 7.
+/// Says whether a handler that hasn't stopped in time is still running. It is repeated every second, and only sent if every member
+/// understands level 7.
 /// </summary>
 internal sealed record AbandonedHandler(AttemptId Attempt, bool IsRunning) : PeerMessage
 {

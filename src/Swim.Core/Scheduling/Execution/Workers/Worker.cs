@@ -20,7 +20,7 @@ internal sealed class Worker(long connection, WorkerHello hello)
     /// <summary>The attempts that the worker hasn't been released from, by token.</summary>
     public Dictionary<string, WorkerAttempt> Attempts { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The attempts that were finished without their handlers, which are still running, by token.</summary>
+    /// <summary>The attempts whose handlers are still running after the grace period of a stop, by token.</summary>
     public Dictionary<string, AttemptId> Abandoned { get; } = new(StringComparer.Ordinal);
 
     public bool IsConnected { get; set; } = true;

@@ -163,13 +163,13 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
         {
             return new TaskFailure(
                 ToolFailureCode.Timeout, $"The attempt ran longer than {(long)token.Timeout.TotalMilliseconds} ms and any "
-                + "extension: raise 'timeout_ms' of the task or the handler's Timeout, or extend the deadline in the handler.", true);
+                + "extension. Raise the timeout of the job, task or handler, or extend the deadline in the handler.", true);
         }
 
         var limit = Handler.HeartbeatTimeout;
         if (limit == TimeSpan.Zero || now.Since(_aliveTicks) < limit) return null;
         return new TaskFailure(
-            "HEARTBEAT_TIMEOUT", $"The attempt reported no progress and no checkpoint for {(long)limit.TotalMilliseconds} ms: "
-            + "report more often, or raise the handler's HeartbeatTimeout.", true);
+            "HEARTBEAT_TIMEOUT", $"The attempt reported no progress and no checkpoint for {(long)limit.TotalMilliseconds} ms. "
+            + "Report more often, or raise the handler's heartbeat timeout.", true);
     }
 }

@@ -17,6 +17,9 @@ namespace Swim.Core.Scheduling;
 /// </remarks>
 internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTable notes)
 {
+    private const string Unconfirmed =
+        "The worker hasn't answered the request to stop, so the handler may still be running, or may never have started.";
+
     private static readonly TaskFailure Cancelled = new(ToolFailureCode.Cancelled, "Stopped on request.", true);
 
     private readonly Dictionary<AttemptId, WorkerAttempt> _attempts = [];
@@ -182,7 +185,8 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
     private static (AttemptOutcomeKind Kind, TaskFailure Failure) EndingOfOverdue(WorkerAttempt attempt)
     {
         var (kind, failure) = attempt.StopOutcome!.Value;
-        if (!attempt.DelaysRetry) return (kind, failure);
+        if (kind != AttemptOutcomeKind.Failed || !failure.Retryable) return (kind, failure);
+        if (!attempt.DelaysRetry) return (kind, failure with { Message = $"{failure.Message} {Unconfirmed}" });
         var message = $"{failure.Message} The handler is still running {WorkerTiming.KeyGrace.Minutes} minutes later, so it isn't retried.";
         return (kind, new TaskFailure(failure.Code, message, false));
     }
@@ -231,8 +235,8 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
     // Reporting an outcome may release the attempt's concurrency key or start a retry. The handler then gets more time to stop.
     private void AbandonUnlessAwaited(ExecutorContext context, WorkerAttempt attempt)
     {
+        AbandonedHandlerReporter.OnOverdue(context, attempt);
         if (attempt.KeepsKey(context.Now) || (attempt.DelaysRetry && !attempt.IsGivenUp(context.Now))) return;
-        AbandonedHandlerReporter.OnAbandoned(context, attempt);
         Finish(context, attempt, EndingOfOverdue(attempt), null);
     }
 
@@ -276,13 +280,13 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
         }
 
         // A handler that was never called isn't to blame for a timeout.
-        var reported = (result.Kind, result.Failure);
-        if (result.IsNotStarted && attempt.StopOutcome is (AttemptOutcomeKind.Failed, { Retryable: true }))
+        if (result.IsNotStarted && attempt.StopOutcome is null or (AttemptOutcomeKind.Failed, { Retryable: true }))
         {
-            Finish(context, attempt, reported, result);
+            Finish(context, attempt, (AttemptOutcomeKind.Stopped, LossPolicy.HandBack), result);
             return;
         }
 
+        var reported = (result.Kind, result.Failure);
         var successCounts = result.Kind == AttemptOutcomeKind.Succeeded && attempt.StopOutcome is not { Failure.Retryable: false }
             && (attempt.AcceptsLateSuccess || attempt.DelaysRetry || !(attempt.IsOverdue(context.Now) && attempt.KeepsKey(context.Now)));
         Finish(context, attempt, successCounts ? reported : attempt.StopOutcome ?? reported, result);

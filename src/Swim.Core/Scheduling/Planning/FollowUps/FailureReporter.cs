@@ -19,6 +19,9 @@ internal sealed class FailureReporter(CellStore store, RunWriter writes, ReplanQ
     private const int TimeoutMs = 30 * 60 * 1_000;
     private const string LimitHeader = "swim-report-limit";
 
+    // Workers pass this header on to the work that the handler enqueues, whose failure then causes no further report.
+    private const string ReportHeader = "swim-from-report";
+
     /// <summary>
     /// Submits the report if one is pending. The report bypasses the limits on new work: a failed workflow can't be archived until it is
     /// reported, so a full node would otherwise stay full.
@@ -54,9 +57,14 @@ internal sealed class FailureReporter(CellStore store, RunWriter writes, ReplanQ
         {
             By = cells.Submitter,
             Trace = DispatchBuilder.TraceOf(cells),
-            Options = options.Headers.IsEmpty ? null : new SubmissionOptions { Headers = options.Headers },
+            Options = new SubmissionOptions { Headers = HeadersOf(options) },
         };
     }
+
+    // The limit is in the report's document. If the application's own headers leave no room for the mark, they take precedence.
+    private static ReadOnlyMemory<byte> HeadersOf(SubmissionOptions options) =>
+        StepHeaders.With(options.Headers.IsEmpty ? default : StepHeaders.Without(options.Headers, LimitHeader), ReportHeader, "1")
+        ?? options.Headers;
 
     private static JsonObject FailureOf(WorkflowCells cells, RunState run)
     {

@@ -17,6 +17,9 @@ internal sealed class LossHandler(
     // considered the executor dead when the claim was made.
     private const long NotStartedMs = 250;
 
+    private const string LostAtMostOnce = "The executor was lost, and the task may run at most once. Swim can't tell whether it has "
+        + "started, so check for its effect before you retry it.";
+
     /// <summary>Records the loss of a claimed attempt, and then continues like <see cref="FailOrRetry"/>.</summary>
     public TimeSpan? OnClaimLost(WorkflowCells cells, RunState run, TaskDefinition task, TaskStatus status, TrackedClaim claim)
     {
@@ -58,7 +61,7 @@ internal sealed class LossHandler(
 
         claims.UntrackTask(cells.Id, task.Index);
         var (code, reason) = task.AtMostOnce
-            ? ("LOST", "The executor was lost, and the task may run at most once.")
+            ? ("LOST", LostAtMostOnce)
             : (LossPolicy.Poisoned, LossPolicy.FindPoisonReason(cells, task, status.Generation));
         if (reason is null || (code == LossPolicy.Poisoned && !turn.Settings.BlamesTasksForCrashes)) return Retry(cells, run, task, status);
         var mayStillRun = !task.AtMostOnce && FailureConfirmer.HasSeveralWriters(cells);

@@ -16,7 +16,7 @@ internal static class LossPolicy
     public const string Stopped = "STOPPED";
 
     // Error: UNBEGUN (interruption). The attempt was lost before it could have started.
-    /// <summary>The code of an attempt that was lost so soon after its claim that it can't have started.</summary>
+    /// <summary>The code of an attempt that was handed back, or that was lost too soon after its claim to have started.</summary>
     public const string NotStarted = "UNBEGUN";
 
     /// <summary>The code of an attempt whose worker's lease has expired.</summary>
@@ -44,6 +44,9 @@ internal static class LossPolicy
 
     /// <summary>The failure of an attempt that was interrupted by a graceful shutdown.</summary>
     public static readonly TaskFailure Stop = new(Stopped, "The executor stopped.", true);
+
+    /// <summary>The failure of an attempt that its worker has handed back without calling the handler.</summary>
+    public static readonly TaskFailure HandBack = new(NotStarted, "The worker handed the task back without starting it.", true);
 
     /// <summary>The failure of a preempted attempt.</summary>
     public static readonly TaskFailure Preemption = new(Preempted, "Stopped for a task of a higher priority.", true);

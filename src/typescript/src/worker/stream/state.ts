@@ -2,7 +2,7 @@ import { write } from 'node:fs';
 import type { Assignment, NodeMessage, WorkerHello, WorkerPing } from '../../generated/swim/v1/workers_pb.js';
 import { TIMER_MAX_MS } from '../../util/waiting.js';
 import type { FromStream, OutgoingMessage, StopReason, ToStream } from '../messages.js';
-import { notStarted } from '../outcome.js';
+import { NOT_STARTED } from '../outcome.js';
 import type { StartGate } from '../start-gate.js';
 import { LoopWatch } from './loop-watch.js';
 import { Outbox } from './outbox.js';
@@ -132,7 +132,7 @@ export class WorkerState {
     if (this.#loop.isStalled) {
       const firstWaiting = this.#gate.closeUpTo(this.#tickets);
       for (const { ticket, outbox } of this.#attempts.values()) {
-        if (ticket !== undefined && ticket >= firstWaiting) outbox.end(notStarted({ atMostOnce: false }));
+        if (ticket !== undefined && ticket >= firstWaiting) outbox.end(NOT_STARTED);
       }
       this.#blocker = this.#describeBlocker();
     }
@@ -155,18 +155,17 @@ export class WorkerState {
 
   #start(token: string, assignment: Assignment | undefined): void {
     if (!assignment) return;
-    const { tool, workflowId, leaseUntilUnixMs, atMostOnce } = assignment;
+    const { tool, workflowId, leaseUntilUnixMs } = assignment;
     const outbox = new Outbox(token, (ready) => this.#queue?.add(ready));
     const attempt: HeldAttempt = { token, tool, workflowId, outbox, isStopped: false };
     this.#attempts.set(token, attempt);
     const isExpired = leaseUntilUnixMs > 0 && leaseUntilUnixMs <= Date.now();
-    if (this.#phase === 'cancelling' || isExpired || (this.#loop.isStalled && !atMostOnce)) {
-      outbox.end(notStarted(assignment));
+    if (this.#phase === 'cancelling' || isExpired || this.#loop.isStalled) {
+      outbox.end(NOT_STARTED);
       return;
     }
 
-    // Handing back an at-most-once task would fail it.
-    if (!atMostOnce) attempt.ticket = this.#tickets++;
+    attempt.ticket = this.#tickets++;
     this.#post({ type: 'run', token, assignment, ticket: attempt.ticket });
     if (leaseUntilUnixMs > 0) this.#stopAt(attempt, leaseUntilUnixMs);
   }
