@@ -67,7 +67,6 @@ class Attempt:
         self.outbox = outbox
         self.lease_until_unix_ms: int = assignment.lease_until_unix_ms
         # Such a task fails if its attempt stops for any reason, so it is better to start it late than to hand it back.
-        self.is_at_most_once: bool = assignment.at_most_once
         self._assignment = assignment
         self._handler = handler
         self._executor = executor
@@ -111,10 +110,7 @@ class Attempt:
         with self._lock:
             if self._has_started or self.outbox.has_ended:
                 return False
-            if self.is_at_most_once:
-                self.outbox.end("stopped", True)
-            else:
-                self.outbox.end_not_started()
+            self.outbox.end_not_started()
             return True
 
     def cancel(self, reason: str) -> bool:
