@@ -1,7 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Scheduling;
-using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Control;
