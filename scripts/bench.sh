@@ -5,6 +5,8 @@
 #                                                               defaults, methods, hangfire, bullmq, restate, dbos, temporal,
 #                                                               bulk (job batches, against Graphile Worker), bulk-three (on three nodes),
 #                                                               bulk-tuned (with the runtime settings for a fast start),
+#                                                               bulk-sustained (through archiving), languages (TypeScript and Python),
+#                                                               features (payloads, options, snoozes and TLS, against a plain job),
 #                                                               entities (requests, against Restate's virtual objects),
 #                                                               regression (single jobs, DAGs and workflow methods; included in one)
 #   scripts/bench.sh cluster [OPTION...]                         the cost of jobs and workflow methods on 1, 3, 6 and 12 nodes; options:
@@ -95,7 +97,7 @@ if [[ $NAME == peers ]]; then
   today="$(tests/benchmarks/peers/build.sh)"
   last=none
   for part in "${2:-all}" "${@:3}"; do
-    if [[ $part != @(defaults|methods|entities|bulk-tuned) ]]; then last="$(tests/benchmarks/peers/build.sh "$LAST_RELEASE")"; fi
+    if [[ $part != @(defaults|methods|entities|bulk-tuned|bulk-sustained) ]]; then last="$(tests/benchmarks/peers/build.sh "$LAST_RELEASE")"; fi
   done
   dotnet build-server shutdown >/dev/null
   dotnet "$BENCH" peers "$COMMIT" "$WORK" "$today" "$last" \

@@ -21,8 +21,14 @@ internal static class JobLoad
         "keyed" => CallAsync(client, number, KeysOf(number)),
         "idempotent" => CallAsync(client, number, new() { Key = $"order-{Environment.ProcessId}-{number}" }),
         "critical" => CallAsync(client, number, new() { Priority = SwimPriority.Critical }),
-        _ => StartBacklog(client, work.Split('/')),
+        _ => StartBacklog(client, work.Split('/')) ?? FeatureLoad.Start(client, work, number),
     };
+
+    public static async Task CallAsync(SwimClient client, int number, JobOptions? options)
+    {
+        var job = await client.EnqueueAsync((Handlers handlers) => handlers.Echo(number), options);
+        if (await job.ResultAsync() != number) throw new InvalidOperationException($"Job {number} has a wrong result.");
+    }
 
     private static Task? StartBacklog(SwimClient client, string[] work) => work switch
     {
@@ -46,12 +52,6 @@ internal static class JobLoad
         Labels = new Dictionary<string, string> { ["order"] = $"{number}" },
         Headers = new Dictionary<string, string> { ["tenant"] = $"{number}" },
     };
-
-    private static async Task CallAsync(SwimClient client, int number, JobOptions? options)
-    {
-        var job = await client.EnqueueAsync((Handlers handlers) => handlers.Echo(number), options);
-        if (await job.ResultAsync() != number) throw new InvalidOperationException($"Job {number} has a wrong result.");
-    }
 
     private static async Task StoreAsync(string count, Func<int, Task> enqueue)
     {

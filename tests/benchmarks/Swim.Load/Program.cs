@@ -49,7 +49,7 @@ static async Task ServeAsNodeAsync(string directory, string[] seeds, bool hasDef
 #if HAS_ENTITIES
         .AddWorkflows<Counters>()
 #endif
-        .AddTasks<JobLoad.Handlers>()
+        .AddTasks<JobLoad.Handlers>().AddTasks<FeatureLoad.Handlers>()
         .AddTask("load:noop", static () => Task.FromResult(1));
     using var host = builder.Build();
     await host.StartAsync();

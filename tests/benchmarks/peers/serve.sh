@@ -3,9 +3,12 @@
 # tests/benchmarks/Swim.Load/Rounds.cs describes, until standard input ends. Where a program is missing, the first line says so.
 # serve.sh graphile DIRECTORY: the same, with the protocol of tests/benchmarks/Swim.Load/BulkApplication.cs.
 # serve.sh hangfire-on-postgres|hangfire-on-swim DIRECTORY: rounds of dotnet/HangfireApplication.cs, which must be built first.
+# serve.sh typescript|python|python-older|bullmq-jobs DIRECTORY [HOST:PORT]: rounds of node/jobs.mjs, on the Swim node at that address.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../../../eng/env.sh"
 source "$ROOT/eng/cluster.sh"
+source "$ROOT/eng/foreign.sh"
+source "$ROOT/eng/typescript.sh"
 
 readonly HERE="$ROOT/tests/benchmarks/peers" DIRECTORY="$2"
 PORT="$(free_base 1)"
@@ -87,11 +90,28 @@ graphile() {
   node "$HERE/node/graphile.mjs" "$PORT"
 }
 
+# bullmq ARGUMENT...: runs Node.js with these arguments and the port.
 bullmq() {
   need redis-server "Debian's redis-server"
   install_modules
   start redis-server --bind 127.0.0.1 --port "$PORT" --dir "$DIRECTORY" --save '' --appendonly yes --appendfsync always
-  node "$HERE/node/bullmq.mjs" "$PORT"
+  node "$@" "$PORT"
+}
+
+typescript() {
+  build_typescript </dev/null >&2 || lacks "the TypeScript package could not be built"
+  node "$HERE/node/jobs.mjs" swim "$1"
+}
+
+# python_jobs CHECKOUT HOST:PORT
+python_jobs() {
+  "$PYTHON" -c 'import grpc' 2>/dev/null || lacks "grpcio is not installed: it comes with Debian's python3-grpcio"
+  PYTHONDONTWRITEBYTECODE=1 PYTHONPATH="$1/src/python/src" "$PYTHON" "$HERE/python/jobs.py" "$2"
+}
+
+python_older() {
+  git -C "$ROOT" archive "$(sed -n 's/^readonly LAST_RELEASE=//p' "$ROOT/eng/checks.sh")" src/python/src | tar -x -C "$DIRECTORY"
+  python_jobs "$DIRECTORY" "$1"
 }
 
 restate() {
@@ -116,7 +136,11 @@ case "$1" in
   hangfire) hangfire ;;
   hangfire-on-postgres) hangfire_on_postgres ;;
   hangfire-on-swim) run_dotnet hangfire-on-swim "$DIRECTORY" ;;
-  bullmq) bullmq ;;
+  bullmq) bullmq "$HERE/node/bullmq.mjs" ;;
+  bullmq-jobs) bullmq "$HERE/node/jobs.mjs" bullmq ;;
+  typescript) typescript "$3" ;;
+  python) python_jobs "$ROOT" "$3" ;;
+  python-older) python_older "$3" ;;
   restate) restate ;;
   dbos) dbos ;;
   graphile) graphile ;;

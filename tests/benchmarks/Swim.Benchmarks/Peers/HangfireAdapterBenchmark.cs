@@ -56,7 +56,17 @@ internal sealed class HangfireAdapterBenchmark(string directory, string peerScri
         _measures.Add(new Measure($"{side}/cpu_ms", cpuMs, "ms", Better.Lower));
         _measures.Add(new Measure($"{side}/allocated_kb", round.AllocatedBytes / 1e3 / Jobs, "kB", Better.Lower));
         _measures.Add(new Measure($"{side}/compiling_share", round.CompilingSeconds / round.Seconds, "of 1", Better.Lower));
+        if (side == "swim")
+            _measures.Add(new Measure("swim/cpu_to_plain", cpuMs / await PlainCpuMsAsync(application), "times", Better.Lower, 3));
         return (perSecond, cpuMs);
+    }
+
+    private static async Task<double> PlainCpuMsAsync(LoadProcess application)
+    {
+        await application.RunAsync($"plain/{Callers}/{WarmUpJobs}", 1, WarmUpTime / 3);
+        var before = ProcessTree.CpuTimeOf(application.Id);
+        await application.RunAsync($"plain/{Callers}/{Jobs}", 1, Once);
+        return (ProcessTree.CpuTimeOf(application.Id) - before).TotalMilliseconds / Jobs;
     }
 
     private Task<LoadProcess> StartAsync(string side)

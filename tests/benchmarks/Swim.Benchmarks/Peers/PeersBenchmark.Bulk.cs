@@ -32,6 +32,25 @@ internal sealed partial class PeersBenchmark
     private async Task BulkTunedAsync() =>
         await CompareWithGraphileAsync(new BulkWork("bulk-tuned/20", 100_000, 20) { IsTunedForStartup = true });
 
+    private async Task BulkSustainedAsync()
+    {
+        // Archiving is under way from the fifth round on.
+        const int Rounds = 9, EarlyRounds = 4;
+        var work = new BulkWork("bulk-sustained", 100_000, 20);
+        var rates = new List<double>();
+        await RunPartAsync(async () =>
+        {
+            var node = await StartAsync(DefaultStartOf(today, "bulk", NewDirectory()));
+            while (rates.Count < Rounds) rates.Add(await BulkRoundAsync(work, firstId: work.Count * rates.Count, [node]));
+            Add($"{work.Id}/peak_memory", node.PeakMiB, "MiB", Better.Lower);
+            await node.KillAsync();
+        });
+        var sustained = (Rounds - EarlyRounds) / rates.Skip(EarlyRounds).Sum(static rate => 1 / rate);
+        Add($"{work.Id}/per_s", sustained, "wf/s", Better.Higher);
+        if (await BulkOnGraphileAsync(work) is { } peer)
+            Add($"{work.Id}/to_graphile", sustained / Math.Max(peer.ColdPerSecond, peer.WarmPerSecond), "times", Better.Higher, 1.2);
+    }
+
     private async Task BulkThreeAsync()
     {
         var work = new BulkWork("bulk-three", 30_000, 20);

@@ -32,7 +32,8 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
     public static IReadOnlyList<string> Parts { get; } =
         [
         "defaults", "one", "three", "fresh", "even", "sustained", "waiting", "million", "burst", "idle", "methods",
-        "regression", "bulk", "bulk-tuned", "bulk-three", "entities", .. Peers.Select(static peer => peer.Name).Distinct(),
+        "regression", "bulk", "bulk-tuned", "bulk-three", "bulk-sustained", "entities", "features", "languages",
+        .. Peers.Select(static peer => peer.Name).Distinct(),
     ];
 
     /// <summary>The engines that could not be run, each with the reason.</summary>
@@ -57,6 +58,9 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
         if (parts.Contains("bulk-tuned")) await BulkTunedAsync();
         if (parts.Contains("bulk-three")) await BulkThreeAsync();
         if (parts.Contains("entities")) await RunPartAsync(EntitiesAsync);
+        if (parts.Contains("bulk-sustained")) await BulkSustainedAsync();
+        if (parts.Contains("features")) await FeaturesAsync();
+        if (parts.Contains("languages")) await LanguagesAsync();
         await OthersAsync(parts);
         return _measures;
     }

@@ -4,6 +4,7 @@ using Hangfire;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Swim.Client;
 using Swim.Hangfire;
 using Swim.Node;
 
@@ -12,6 +13,7 @@ namespace Swim.Load;
 /// <summary>
 /// One Hangfire application, which runs on PostgreSQL or on Swim.Hangfire. Only its registration differs. The work
 /// <c>burst/CALLERS/JOBS</c> lasts until every job has run, and <c>pool/CALLERS</c> lasts until every call has returned.
+/// On Swim, <c>plain/CALLERS/JOBS</c> is a burst of jobs that don't use the adapter.
 /// </summary>
 public static class HangfireApplication
 {
@@ -37,6 +39,7 @@ public static class HangfireApplication
     internal static Task ServeOnSwimAsync(string directory) => ServeAsync(services => services
         .AddHangfire(static _ => { })
         .AddSwimNode(node => (node.Data, node.GrpcPort) = (directory, 0))
+        .AddTasks<PlainJobs>()
         .AddHangfireJobs(static options => options.Allow<Program>().Serve(Workers)));
 
     // The thread pool keeps its default minimum. Raising it would hide a starved node.
@@ -49,15 +52,16 @@ public static class HangfireApplication
         using var host = builder.Build();
         await host.StartAsync();
         var client = host.Services.GetRequiredService<IBackgroundJobClient>();
-        await Rounds.ServeAsync("hangfire", (work, _) => RunAsync(client, work).WaitAsync(WorkTimeout));
+        await Rounds.ServeAsync("hangfire", (work, _) => RunAsync(host.Services, client, work).WaitAsync(WorkTimeout));
         await host.StopAsync();
     }
 
-    private static Task RunAsync(IBackgroundJobClient client, string work)
+    private static Task RunAsync(IServiceProvider services, IBackgroundJobClient client, string work)
     {
         return work.Split('/') switch
         {
             ["burst", var callers, var jobs] => BurstAsync(client, Parse(callers), Parse(jobs)),
+            ["plain", var callers, var jobs] => PlainAsync(services.GetRequiredService<SwimClient>(), Parse(callers), Parse(jobs)),
             ["pool", var callers] => Task.WhenAll(Enumerable.Range(0, Parse(callers)).Select(_ => Task.Run(() => Enqueue(client, new())))),
             _ => throw new ArgumentException($"There is no work '{work}'.", nameof(work)),
         };
@@ -81,10 +85,36 @@ public static class HangfireApplication
         }
     }
 
+    private static async Task PlainAsync(SwimClient client, int callers, int count)
+    {
+        var jobs = Enumerable.Range(0, count).Select(static _ => new TaskCompletionSource()).ToArray();
+        await Parallel.ForEachAsync(jobs, new ParallelOptions { MaxDegreeOfParallelism = callers }, async (done, cancellation) =>
+        {
+            var number = Track(done);
+            await client.EnqueueAsync<PlainJobs>(plain => plain.Count(number), null, cancellation);
+        });
+        await Task.WhenAll(jobs.Select(static job => job.Task));
+        await Task.Yield();
+    }
+
     private static void Enqueue(IBackgroundJobClient client, TaskCompletionSource done)
+    {
+        var number = Track(done);
+        client.Enqueue(() => Run(number));
+    }
+
+    private static int Track(TaskCompletionSource done)
     {
         var number = Interlocked.Increment(ref _lastNumber);
         Waiting[number] = done;
-        client.Enqueue(() => Run(number));
+        return number;
     }
+
+#pragma warning disable CA1822 // An application's handlers are methods of a service.
+    internal sealed class PlainJobs
+    {
+        [SwimTask("load:count")]
+        public void Count(int number) => Run(number);
+    }
+#pragma warning restore CA1822
 }
