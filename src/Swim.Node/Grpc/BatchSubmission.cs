@@ -45,6 +45,7 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
     private Entry EntryOf(EnqueueJobRequest job) =>
         new(nameof(WorkflowsService.EnqueueJob), job.WaitMs, call => service.EnqueueJob(job, call))
         {
+            Trace = job.Traceparent.Length > 0 ? (job.Traceparent, job.Tracestate) : null,
             OrderKey = job.Key.Length > 0 ? (RequestText.OrDefault(job.Namespace), job.Key) : null,
         };
 
