@@ -52,6 +52,8 @@ internal static class WorkerMapping
         };
     }
 
+    public static WorkerInput FromProto(V1.AttemptOutput output) => ResultOf(TokenOf(output.Token), output.OutputJson);
+
     public static V1.NodeMessage ToProto(WorkerOutput output, string node) => output switch
     {
         PingWorker ping => new() { Ping = PingOf(ping, node) },
@@ -80,8 +82,14 @@ internal static class WorkerMapping
         },
     };
 
-    private static V1.WorkerPing PingOf(PingWorker ping, string node) =>
-        new() { LeaseMs = (long)WorkerTiming.Lease.TotalMilliseconds, Node = node, Drained = ping.IsDrained, SupportsTotalSlots = true };
+    private static V1.WorkerPing PingOf(PingWorker ping, string node) => new()
+    {
+        LeaseMs = (long)WorkerTiming.Lease.TotalMilliseconds,
+        Node = node,
+        Drained = ping.IsDrained,
+        SupportsTotalSlots = true,
+        SupportsOutputs = true,
+    };
 
     private static V1.Assignment ToProto(AssignToWorker assign)
     {

@@ -19,6 +19,9 @@ internal sealed class WorkerStream : IAsyncDisposable
     private const int SpareReadCapacity = 1_024;
     private const int InlineCommandsMax = 16;
 
+    // A batch is sent as soon as it has this size. A larger one would save little, and keep its first messages waiting.
+    private const int FullBatchBytes = 32 << 10;
+
     private readonly IApiNode _node;
     private readonly Func<V1.NodeMessage, CancellationToken, Task> _write;
     private readonly CancellationTokenSource _closing;
@@ -26,6 +29,8 @@ internal sealed class WorkerStream : IAsyncDisposable
     private readonly WorkerDecisionHandler _decisions;
     private readonly Channel<(string Token, ulong After)> _journalReads;
     private readonly SemaphoreSlim _writeLock = new(1);
+    private readonly List<V1.NodeMessage> _batch = [];
+    private int _batchBytes;
     private Task[]? _readers;
 
     public WorkerStream(
@@ -41,10 +46,27 @@ internal sealed class WorkerStream : IAsyncDisposable
             Channel.CreateBounded<(string, ulong)>(SpareReadCapacity + hello.Tokens.Count + hello.Pools.Sum(static pool => pool.Slots));
     }
 
+    /// <summary>Whether outputs are held back until <see cref="FlushAsync"/>, so that they share a message.</summary>
+    public bool SendsBatches { get; init; }
+
     public Task WriteAsync(WorkerOutput output)
     {
         _decisions.OnOutput(output);
-        return WriteAsync(WorkerMapping.ToProto(output, _node.Name));
+        var message = WorkerMapping.ToProto(output, _node.Name);
+        if (!SendsBatches) return WriteAsync(message);
+        _batch.Add(message);
+        _batchBytes += message.CalculateSize();
+        return _batchBytes < FullBatchBytes ? Task.CompletedTask : FlushAsync();
+    }
+
+    /// <summary>Sends the outputs that were held back. It must not run concurrently with a write of an output.</summary>
+    public Task FlushAsync()
+    {
+        if (_batch.Count == 0) return Task.CompletedTask;
+        var message = _batch is [var only] ? only : new V1.NodeMessage { Batch = new V1.NodeMessageBatch { Messages = { _batch } } };
+        _batch.Clear();
+        _batchBytes = 0;
+        return WriteAsync(message);
     }
 
     public async IAsyncEnumerable<WorkerInput> InputsAsync(IAsyncEnumerator<V1.WorkerMessage> messages)
@@ -66,6 +88,9 @@ internal sealed class WorkerStream : IAsyncDisposable
                     break;
                 case { ReadJournal: { } read }:
                     QueueRead(token, read.After);
+                    break;
+                case { Outputs.Outputs: { } outputs }:
+                    foreach (var output in outputs) yield return WorkerMapping.FromProto(output);
                     break;
                 default:
                     if (WorkerMapping.FromProto(messages.Current) is { } input) yield return input;

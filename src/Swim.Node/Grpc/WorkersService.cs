@@ -116,10 +116,10 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
             if (!HelloRules.HasSpaceForMarks(hello, NodeParts.Of(node).State.Marks))
                 throw ApiErrors.Invalid($"A cluster keeps {DeclaredMarks.CountMax} declarations of sensitive members at most.");
             using var declared = node.Declarations.Add(DeclarationCollector.Of(helloMessage, call));
-            var stream = new WorkerStream(node, call, hello, write, closing);
+            var stream = new WorkerStream(node, call, hello, write, closing) { SendsBatches = helloMessage.AcceptsBatches };
             await using var disposal = stream.ConfigureAwait(false);
             var inputs = stream.InputsAsync(messages);
-            var dismissal = await NodeParts.Of(node).State.Connections.ServeAsync(hello, inputs, stream.WriteAsync,
+            var dismissal = await NodeParts.Of(node).State.Connections.ServeAsync(hello, inputs, stream.WriteAsync, stream.FlushAsync,
                 closing).ConfigureAwait(false);
             if (dismissal is not null) throw ApiErrors.Of(dismissal);
         }

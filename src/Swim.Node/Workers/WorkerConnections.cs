@@ -52,10 +52,12 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
     /// </summary>
     /// <param name="hello">The worker's first message, which has been validated.</param>
     /// <param name="inputs">The worker's later messages.</param>
-    /// <param name="write">Sends one message to the worker.</param>
+    /// <param name="write">Sends one message to the worker, or holds it back until <paramref name="flush"/> is called.</param>
+    /// <param name="flush">Runs whenever no more messages are waiting.</param>
     /// <param name="closing">Stops both directions. This method cancels it before it returns.</param>
     public async Task<Refused?> ServeAsync(
-        WorkerHello hello, IAsyncEnumerable<WorkerInput> inputs, Func<WorkerOutput, Task> write, CancellationTokenSource closing)
+        WorkerHello hello, IAsyncEnumerable<WorkerInput> inputs, Func<WorkerOutput, Task> write, Func<Task> flush,
+        CancellationTokenSource closing)
     {
         hello = hello with { IsSupervised = _supervisedPrefixes.Any(prefix => hello.Id.StartsWith(prefix, StringComparison.Ordinal)) };
         var number = Interlocked.Increment(ref _lastNumber);
@@ -73,7 +75,8 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
         }
 
         post(number, hello, static () => { });
-        Task[] pumps = [ReadAsync(number, inputs, secrets, closing.Token), WriteAsync(connection.Outputs.Reader, SendAsync, closing.Token)];
+        Task[] pumps =
+            [ReadAsync(number, inputs, secrets, closing.Token), WriteAsync(connection.Outputs.Reader, SendAsync, flush, closing.Token)];
         var first = await Task.WhenAny([connection.Dismissed.Task, .. pumps]).ConfigureAwait(false);
         if (first.IsFaulted && hello.IsInProcess) OutOfMemory.Pause();
         _connectionsByNumber.TryRemove(number, out _);
@@ -84,9 +87,14 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
         return connection.Dismissed.Task.IsCompleted ? await connection.Dismissed.Task.ConfigureAwait(false) : null;
     }
 
-    private static async Task WriteAsync(ChannelReader<WorkerOutput> outputs, Func<WorkerOutput, Task> write, CancellationToken closing)
+    private static async Task WriteAsync(
+        ChannelReader<WorkerOutput> outputs, Func<WorkerOutput, Task> write, Func<Task> flush, CancellationToken closing)
     {
-        await foreach (var output in outputs.ReadAllAsync(closing).ConfigureAwait(false)) await write(output).ConfigureAwait(false);
+        while (await outputs.WaitToReadAsync(closing).ConfigureAwait(false))
+        {
+            while (outputs.TryRead(out var output)) await write(output).ConfigureAwait(false);
+            await flush().ConfigureAwait(false);
+        }
     }
 
     private async Task ReadAsync(long number, IAsyncEnumerable<WorkerInput> inputs, WorkerSecrets secrets, CancellationToken closing)

@@ -8,7 +8,9 @@ from typing import Any
 from unittest import mock
 
 from swim_orchestrator import Context, SwimError, _executor, _session, _worker, handler
-from swim_orchestrator._messages import NodeMessage
+from swim_orchestrator._connection import Connection
+from swim_orchestrator._messages import NodeMessage, WorkerMessage
+from swim_orchestrator._outbox import Outbox
 from swim_orchestrator._settings import Address
 
 
@@ -101,6 +103,14 @@ class WorkerTests(unittest.TestCase):
         self.assertEqual(1, self.calls)
         self.assertRegex(logs.output[0], "(?s)a:b is blocking.*in block")
 
+    def test_a_batch_is_processed_in_order(self) -> None:
+        stream = self.start(lambda job: job.sleep(60) if self.started.is_set() else self.block(job))
+        self.assertTrue(stream.hello.accepts_batches)
+        parts = [{"token": "next", "assignment": {"tool": "a:b"}}, {"token": "next", "cancel": "CANCELLED"}]
+        stream.reply(batch={"messages": parts})
+        message = stream.next()
+        self.assertEqual(("next", True), (message.token, message.stopped))
+
     def test_attempts_survive_a_new_token_even_if_it_is_rejected(self) -> None:
         stream = self.start(lambda job: self.block(job))
         with self.assertLogs("swim_orchestrator", "WARNING"):
@@ -115,3 +125,31 @@ class WorkerTests(unittest.TestCase):
                 self.assertTrue(stream.next().heartbeat)
         self.gate.set()
         self.assertEqual("7", stream.next().output_json)
+
+
+class OutputTests(unittest.TestCase):
+    def send(self, outputs: list[str], supports_outputs: bool = True) -> list[Any]:
+        """Queues an attempt for each output, with its index as the token. The output "null" has a log entry before it."""
+        connection = Connection(1, WorkerMessage(hello={}), None)
+        connection.ping = NodeMessage(ping={"supports_outputs": supports_outputs}).ping
+        for index, output in enumerate(outputs):
+            outbox = Outbox(str(index), connection.send)
+            if output == "null":
+                outbox.log("info", "Done.")
+            outbox.end("output_json", output)
+        connection.finish()
+        return list(connection.outgoing())[1:]
+
+    def test_queued_outputs_share_a_message_without_overtaking_others(self) -> None:
+        expected = [
+            WorkerMessage(outputs={"outputs": [{"token": "0", "output_json": "7"}, {"token": "1", "output_json": "8"}]}),
+            WorkerMessage(token="2", log={"level": "info", "text": "Done."}),
+            WorkerMessage(token="2", output_json="null"),
+        ]
+        self.assertEqual(expected, self.send(["7", "8", "null"]))
+
+    def test_large_outputs_stay_separate(self) -> None:
+        self.assertEqual(["0", "1"], [message.token for message in self.send(["1" * 100_000] * 2)])
+
+    def test_an_older_node_gets_each_output_separately(self) -> None:
+        self.assertEqual(["7", "8"], [message.output_json for message in self.send(["7", "8"], supports_outputs=False)])

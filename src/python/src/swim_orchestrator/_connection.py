@@ -4,9 +4,12 @@ import queue
 from collections.abc import Iterator
 
 from ._grpc import Stream
-from ._messages import Message
+from ._messages import Message, WorkerMessage
 from ._outbox import Outbox
 from ._token import Token
+
+# Outputs stop waiting for further ones as soon as they have this many characters together.
+_FULL_BATCH_LENGTH = 32 << 10
 
 
 class Connection:
@@ -30,9 +33,22 @@ class Connection:
         self._queue.put(item)
 
     def outgoing(self) -> Iterator[Message]:
+        """Yields the messages in order. Outputs that are queued in a row share one message, because gRPC's cost is mostly per message."""
         yield self._hello
+        outputs: list[Message] = []
+        length = 0
         while (item := self._queue.get()) is not None:
-            yield from item.take(self._number) if isinstance(item, Outbox) else [item]
+            for message in item.take(self._number) if isinstance(item, Outbox) else [item]:
+                if message.HasField("output_json") and self.ping is not None and self.ping.supports_outputs:
+                    outputs.append(message)
+                    length += len(message.token) + len(message.output_json)
+                else:
+                    yield from _take_as_one(outputs)
+                    yield message
+            if length >= _FULL_BATCH_LENGTH or self._queue.empty():
+                yield from _take_as_one(outputs)
+                length = 0
+        yield from _take_as_one(outputs)
 
     def finish(self) -> None:
         """Sends what is queued, and then ends the worker's side of the stream."""
@@ -43,3 +59,11 @@ class Connection:
         if self.stream:
             self.stream.cancel()
         self.finish()
+
+
+def _take_as_one(outputs: list[Message]) -> Iterator[Message]:
+    if len(outputs) > 1:
+        yield WorkerMessage(outputs={"outputs": [{"token": one.token, "output_json": one.output_json} for one in outputs]})
+    else:
+        yield from outputs
+    outputs.clear()

@@ -221,6 +221,9 @@ class Session:
         kind, attempt = message.WhichOneof("kind"), self._attempts.get(message.token)
         if kind == "ping":
             self._on_ping(connection, message.ping)
+        elif kind == "batch":
+            for part in message.batch.messages:
+                self._receive(connection, part)
         elif attempt is None:
             if kind == "assignment":
                 self._start(message.token, message.assignment)

@@ -72,6 +72,7 @@ class Worker:
             pools=[{"name": name, "slots": slots, "tasks": tasks} for name, tasks in pools.items()],
             capabilities=[capabilities] if isinstance(capabilities, str) else capabilities,
             total_slots=total_slots,
+            accepts_batches=True,
         )
         self._middleware = validate(middleware)
         self._settings = settings
