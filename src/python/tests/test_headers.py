@@ -9,6 +9,7 @@ from unittest import mock
 
 from attempt_case import AttemptCase
 from swim_orchestrator import Context, JobRequest, Swim, SwimError
+from swim_orchestrator._failover import Caller
 from swim_orchestrator._requests import submit_request
 from swim_orchestrator._tracing import trace_metadata
 
@@ -84,13 +85,13 @@ class SpanTests(AttemptCase):
     def test_work_is_sent_in_a_producer_span(self) -> None:
         sent = []
 
-        async def call(_: object, method: str, request: Any) -> Any:
+        async def call(_: object, method: str, request: Any, **options: object) -> Any:
             sent.append(dict(trace_metadata())["traceparent"])
             if method == "SubmitWorkflow":
                 raise SwimError("INVALID_ARGUMENT", "No tasks.")
             return mock.Mock(workflow_id="id-1", warnings=[])
 
-        with mock.patch.object(Swim, "_call_in_order", call), Swim() as swim:
+        with mock.patch.object(Caller, "call", call), Swim() as swim:
             swim.enqueue("mail:send")
             self.assertRaises(SwimError, swim.submit, {"tasks": []})
         job, document = spans = self.exporter.get_finished_spans()[-2:]

@@ -31,6 +31,11 @@ def accept_call_id(request: Message, error: SwimError) -> bool:
     return True
 
 
+def result_of(answer: Message) -> Message | SwimError:
+    """Returns the response or the error in a node's answer to one job of a batch."""
+    return error_of(answer.error, answer.status in _UNAVAILABLE_STATUSES) if answer.HasField("error") else answer.submitted
+
+
 async def enqueue_all(caller: Caller, requests: list[Message]) -> list[Message | SwimError]:
     """Returns the response or the error for each request."""
     results: dict[int, Message | SwimError] = {}
@@ -64,7 +69,8 @@ async def _send(caller: Caller, pending: dict[int, Message], results: dict[int, 
         response = await caller.call("EnqueueJobs", EnqueueJobsRequest(jobs=pending.values()), wait=_JOB_TIMEOUT)
         pause = 0.0
         for (index, request), answer in zip(list(pending.items()), response.answers, strict=True):
-            error = error_of(answer.error, answer.status in _UNAVAILABLE_STATUSES) if answer.HasField("error") else None
+            result = result_of(answer)
+            error = result if isinstance(result, SwimError) else None
             is_offered = error is not None and accept_call_id(request, error)
             if is_offered and round_number <= REPLACEMENTS_MAX:
                 continue
@@ -74,7 +80,7 @@ async def _send(caller: Caller, pending: dict[int, Message], results: dict[int, 
                     pause = max(pause, delay)
                     continue
                 is_in_time = False
-            results[index] = error or answer.submitted
+            results[index] = result
             del pending[index]
         if pause:
             await caller.sleep(pause)

@@ -15,10 +15,11 @@ from typing import Any, NamedTuple, TypeVar
 
 from ._durations import backoff
 from ._errors import SwimError
-from ._grpc import Channel, check_process, is_forked
+from ._grpc import Channel, Metadata, check_process, is_forked
 from ._messages import Message
 from ._settings import Address, Settings
 from ._token import Token
+from ._tracing import trace_metadata
 from ._trust import unreachable
 
 T = TypeVar("T")
@@ -159,7 +160,7 @@ class Caller:
                 limit = _SERVER_TIMEOUT * 2 ** (min(earlier.timeouts, 20) if earlier else 0)
                 try_deadline = min(deadline, time.monotonic() + limit + wait)
                 try:
-                    response = await self._try(server, method, request, try_deadline)
+                    response = await self._try(server, method, request, trace_metadata(), try_deadline)
                     if check:
                         check(response)
                 except SwimError as error:
@@ -181,6 +182,10 @@ class Caller:
             await self.sleep(min(spare, max(backoff(round_number, 0.1, 2), failure.retry_after)))
         raise failure
 
+    async def try_once(self, method: str, request: Message, timeout: float) -> Message:
+        """Makes a call on behalf of several callers, without failover, and without the trace context of any one of them."""
+        return await self._try(self._servers[self._current], method, request, [], time.monotonic() + timeout)
+
     async def sleep(self, seconds: float) -> None:
         if self._is_async:
             await asyncio.sleep(seconds)
@@ -192,7 +197,7 @@ class Caller:
         for server in [] if is_forked() else self._servers:
             server.replace(None)
 
-    async def _try(self, server: _Server, method: str, request: Message, deadline: float) -> Message:
+    async def _try(self, server: _Server, method: str, request: Message, trace: Metadata, deadline: float) -> Message:
         check_process()
         if self._is_closed:
             raise RuntimeError("The client is closed. Create a new one.")
@@ -208,8 +213,8 @@ class Caller:
         try:
             timeout = max(0.01, deadline - time.monotonic())
             if self._is_async:
-                return await channel.call_async(method, request, token, timeout)
-            return channel.call(method, request, token, timeout)
+                return await channel.call_async(method, request, trace, token, timeout)
+            return channel.call(method, request, trace, token, timeout)
         except SwimError as error:
             is_broken = error.code in CONNECTION_CODES
             raise

@@ -3,7 +3,7 @@
 import asyncio
 import contextlib
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, TypeAlias
 
 import grpc
 
@@ -14,8 +14,9 @@ from ._hosts import prepare_process
 from ._messages import Message, NodeMessage, WorkerMessage, parse_error, path_of, response_class
 from ._settings import Address
 from ._token import Token
-from ._tracing import trace_metadata
 from ._trust import establish_trust, tls_failed, unreachable
+
+Metadata: TypeAlias = list[tuple[str, str]]
 
 _OPTIONS: list[tuple[str, object]] = [
     # Like the .NET client, ignore http_proxy. It is meant for the internet, and would break connections within the cluster's network.
@@ -57,14 +58,14 @@ class Channel:
             name = ("grpc.ssl_target_name_override", trust.server_name)
             self._channel = grpc.secure_channel(f"dns:///{address}", grpc.ssl_channel_credentials(trust.root), [*_OPTIONS, name])
 
-    def call(self, method: str, request: Message, token: Token | None, timeout: float) -> Message:
+    def call(self, method: str, request: Message, trace: Metadata, token: Token | None, timeout: float) -> Message:
         """Calls a method of the Workflows service, and blocks."""
         try:
-            return self._method(method)(request.SerializeToString(), timeout=timeout, metadata=_metadata_of(token))
+            return self._method(method)(request.SerializeToString(), timeout=timeout, metadata=_metadata_of(trace, token))
         except grpc.RpcError as failure:
             raise _describe(failure, self._address) from None
 
-    async def call_async(self, method: str, request: Message, token: Token | None, timeout: float) -> Message:
+    async def call_async(self, method: str, request: Message, trace: Metadata, token: Token | None, timeout: float) -> Message:
         """Calls a method of the Workflows service. Unlike a channel of grpc.aio, this one works with any event loop."""
         loop, finished = asyncio.get_running_loop(), asyncio.Event()
 
@@ -74,7 +75,7 @@ class Channel:
                 loop.call_soon_threadsafe(finished.set)
 
         try:
-            call = self._method(method).future(request.SerializeToString(), timeout=timeout, metadata=_metadata_of(token))
+            call = self._method(method).future(request.SerializeToString(), timeout=timeout, metadata=_metadata_of(trace, token))
             call.add_done_callback(on_done)
             try:
                 await finished.wait()
@@ -87,7 +88,7 @@ class Channel:
     def connect_worker(self, outgoing: Iterator[Message], token: Token | None) -> "Stream":
         """Opens a worker's stream. gRPC reads `outgoing` on a thread of its own."""
         connect = self._channel.stream_stream("/swim.v1.Workers/Connect", WorkerMessage.SerializeToString, NodeMessage.FromString)
-        return Stream(connect(outgoing, metadata=_metadata_of(token)), self._address)
+        return Stream(connect(outgoing, metadata=_metadata_of([], token)), self._address)
 
     def close(self) -> None:
         self._channel.close()
@@ -115,8 +116,8 @@ class Stream:
         self._call.cancel()
 
 
-def _metadata_of(token: Token | None) -> list[tuple[str, str]]:
-    return [*trace_metadata(), ("authorization", f"Bearer {token.text}")] if token else trace_metadata()
+def _metadata_of(trace: Metadata, token: Token | None) -> Metadata:
+    return [*trace, ("authorization", f"Bearer {token.text}")] if token else trace
 
 
 def _describe(failure: Any, address: Address) -> SwimError:

@@ -22,6 +22,7 @@ from ._results import ResultWaiter
 from ._runs import call_unless_missing, get_details, retry_run
 from ._schedule_operations import ScheduleOperations
 from ._settings import FilePath, Settings, variable
+from ._shared_calls import SharedCalls, can_share
 from ._tracing import submission_span
 from ._worker import Worker
 
@@ -88,6 +89,7 @@ class Operations:
         self._settings = Settings(servers, token, token_file)
         self._namespace = variable("SWIM_NAMESPACE") if namespace is None else namespace
         self._caller = Caller(self._settings, timeout_ms / 1000, self._is_async)
+        self._shared_calls = SharedCalls(self._caller, self._is_async)
         self._waiter = ResultWaiter(self._caller, self._warn_once)
         self._schedules = ScheduleOperations(self._caller, self._namespace, self._warn_once)
         self._warned: set[str] = set()
@@ -133,7 +135,7 @@ class Operations:
     async def _enqueue(self, kind: Callable[..., J], job: JobRequest) -> J:
         request = job._finalize(self._namespace)
         with submission_span([request.handler]) as record_id:
-            response = await self._call_in_order("EnqueueJob", request)
+            response = await (self._shared_calls.enqueue(request) if can_share(request) else self._call_in_order("EnqueueJob", request))
             record_id(response.workflow_id)
         return self._handle_of(kind, request.namespace, response, not request.key_is_generated, job._result_hint)
 
