@@ -28,7 +28,7 @@ class Executor:
         self.owns_loop = loop is None
         self._lock = threading.Lock()
         self._work: queue.SimpleQueue[Callable[[], None] | None] = queue.SimpleQueue()
-        self._idle = threading.Semaphore(0)
+        self._idle_threads = 0
         # The event loop is watched from its first use, because synchronous handlers don't depend on it.
         self._is_loop_used = False
         self._loop_thread = 0
@@ -65,7 +65,10 @@ class Executor:
 
     def in_thread(self, work: Callable[[], None]) -> None:
         """Starts work immediately. The node limits the number of tasks, and with it the number of threads."""
-        if not self._idle.acquire(blocking=False):
+        with self._lock:
+            has_idle_thread = self._idle_threads > 0
+            self._idle_threads -= has_idle_thread
+        if not has_idle_thread:
             self._start_thread("swim-handler", self._serve)
         self._work.put(work)
 
@@ -107,7 +110,8 @@ class Executor:
             # A context variable that one attempt sets must not leak into the next.
             contextvars.Context().run(work)
             del work
-            self._idle.release()
+            with self._lock:
+                self._idle_threads += 1
         self._work.put(None)
 
 

@@ -59,9 +59,9 @@ class Member(NamedTuple):
         return cls(parameter.name, hint, has_default, has_default and parameter.default is not None)
 
     @property
-    def spellings(self) -> list[str]:
+    def spellings(self) -> tuple[str, ...]:
         """The names that match this member in any letter case, so that order_id also receives orderId."""
-        return list(dict.fromkeys(one for name in (self.name, *self.aliases) for one in (name, name.replace("_", "") or name)))
+        return _spellings_of(self.name, *self.aliases)
 
     @property
     def is_required(self) -> bool:
@@ -78,6 +78,11 @@ class Member(NamedTuple):
                 if key.lower() == spelling.lower():
                     return key
         return None
+
+
+@functools.lru_cache(maxsize=4096)
+def _spellings_of(*names: str) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(one for name in names for one in (name, name.replace("_", "") or name)))
 
 
 def resolve(annotation: object, namespace: dict[str, Any], owner: str) -> Any:

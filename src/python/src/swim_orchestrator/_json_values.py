@@ -14,6 +14,10 @@ Convert: TypeAlias = Callable[[Any, Any, str], Any]
 # True while reading a field of a model, which can be stored in Pydantic's own format.
 is_in_model = ContextVar("is_in_model", default=False)
 
+# With options, json.loads would create a decoder for each call.
+_DECODER = json.JSONDecoder(parse_float=Decimal)
+_DECODER_WITH_UNSET = json.JSONDecoder(parse_float=Decimal, object_hook=take_unset)
+
 
 class Mismatch(ValueError):
     """A JSON value doesn't match its type hint. The message never quotes the value, which may be a secret."""
@@ -25,7 +29,7 @@ class Ambiguous(Mismatch):
 
 def parse_json(text: str) -> Any:
     """Parses JSON for `convert`. Fractions keep all of their digits until their type is known."""
-    return json.loads(text, parse_float=Decimal, object_hook=take_unset if UNSET_MEMBER in text else None)
+    return (_DECODER_WITH_UNSET if UNSET_MEMBER in text else _DECODER).decode(text)
 
 
 def expect(value: Any, *kinds: type) -> Any:

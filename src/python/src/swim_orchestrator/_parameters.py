@@ -225,8 +225,9 @@ class Parameters:
         named = convert_members(values, self._members, lambda name: f"the argument {name}", convert)
         if self._rest:
             return {name: convert(values[name], self._rest_hint, f"the argument {name}") for name in self._unmatched(values)} | named
-        reject_renames(values, self._members, lambda name: f"the argument {name}", convert)
-        self._warn_of_ignored(values)
+        if not values.keys() <= named.keys():
+            reject_renames(values, self._members, lambda name: f"the argument {name}", convert)
+            self._warn_of_ignored(values)
         return named
 
     def _read_record(self, values: dict[str, Any]) -> dict[str, Any]:
