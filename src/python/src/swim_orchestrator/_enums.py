@@ -4,6 +4,7 @@ import functools
 import inspect
 import re
 from enum import Enum, Flag
+from typing import Any
 
 
 @functools.lru_cache(maxsize=1024)
@@ -36,4 +37,5 @@ def _spells_out_first_number(kind: type[Enum]) -> bool:
         source = inspect.getsource(kind)
     except (OSError, TypeError, SyntaxError):
         return False
-    return re.search(rf"^\s+{re.escape(next(iter(kind)).name)}\s*=[\s(]*1\b", source, re.MULTILINE) is not None
+    members: Any = kind
+    return re.search(rf"^\s+{re.escape(next(iter(members)).name)}\s*=[\s(]*1\b", source, re.MULTILINE) is not None

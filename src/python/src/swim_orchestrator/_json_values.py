@@ -61,4 +61,6 @@ def describe(value: object) -> str:
 
 
 def _json_type_of(value: object) -> type:
-    return dict if isinstance(value, dict) else type(value)
+    if isinstance(value, dict):
+        return dict
+    return type(value)

@@ -32,7 +32,7 @@ def convert_scalar(value: object, kind: type) -> object:
             raise
     # Pydantic writes the URL-safe alphabet of Base64, and its own formats of durations. Stored jobs have both.
     note(COERCED)
-    return base64.b64decode(expect(value, str), "-_", validate=True) if kind is bytes else _models.read_duration(plain(value))
+    return base64.b64decode(expect(value, str), b"-_", validate=True) if kind is bytes else _models.read_duration(plain(value))
 
 
 def convert_literal(value: object, choices: tuple[Any, ...]) -> Any:

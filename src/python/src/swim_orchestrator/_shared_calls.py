@@ -37,7 +37,7 @@ class _Group:
     def __init__(self, is_async: bool) -> None:
         self.requests: list[Message] = []
         self.results: list[Message | SwimError] = []
-        self.finished = asyncio.Event() if is_async else threading.Event()
+        self.finished: asyncio.Event | threading.Event = asyncio.Event() if is_async else threading.Event()
 
 
 class SharedCalls:

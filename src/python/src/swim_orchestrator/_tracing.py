@@ -44,9 +44,13 @@ def submission_span(handlers: Sequence[str]) -> Iterator[Callable[[str], None]]:
     if span is None or not span.get_span_context().is_valid:
         yield lambda _: None
         return
+
+    def record_id(work_id: str) -> None:
+        span.set_attributes({"swim.workflow.id": work_id, "messaging.message.id": work_id})
+
     with _trace.use_span(span, end_on_exit=True, record_exception=False, set_status_on_exception=False):
         try:
-            yield lambda work_id: span.set_attributes({"swim.workflow.id": work_id, "messaging.message.id": work_id})
+            yield record_id
         except SwimError as error:
             record_failure(error.code, error.message, error)
             raise
