@@ -12,10 +12,12 @@ import { jobRequest, workflowRequest } from './client/requests.js';
 import { Results } from './client/results.js';
 import { getDetails, retry, type Scope } from './client/runs.js';
 import { Schedules } from './client/schedules.js';
+import { SharedCalls } from './client/shared-calls.js';
 import { inSubmissionSpan } from './client/span.js';
 import { SwimError } from './errors.js';
 import { WorkflowState, type SubmitWorkflowResponse } from './generated/swim/v1/workflows_pb.js';
 import { readSettings, type Settings, type SwimOptions } from './settings.js';
+import type { Endpoint } from './transport/endpoint.js';
 import { Failover } from './transport/failover.js';
 import { rejectionOf, unlessMissing } from './transport/failure.js';
 import { checkOptions, isRecord, rule, text } from './util/checks.js';
@@ -48,6 +50,7 @@ export class Swim {
   readonly #settings: Settings;
   readonly #failover: Failover;
   readonly #results: Results;
+  readonly #sharedCalls = new Map<Endpoint, SharedCalls>();
   readonly #loggedWarnings = new Set<string>();
 
   /** Reads the options and the environment variables, such as `SWIM_SERVER` and `SWIM_TOKEN`. It throws if any of them is invalid. */
@@ -75,8 +78,9 @@ export class Swim {
 
   async enqueue(handler: Handler | string, args?: unknown, options: EnqueueOptions = {}): Promise<Job> {
     const request = jobRequest(handler, args, options, this.#settings.namespace);
-    const send = () => this.#failover.call((workflows, call) => workflows.enqueueJob(request, call), options.signal);
-    return inSubmissionSpan([request.handler], async () =>
+    const { signal } = options;
+    const send = () => this.#failover.run((endpoint, limitMs) => this.#sharedCallsTo(endpoint).enqueue(request, limitMs, signal), signal);
+    return await inSubmissionSpan([request.handler], async () =>
       this.#jobOf(await sendInOrder(request, send), request.namespace, !request.keyIsGenerated));
   }
 
@@ -231,6 +235,12 @@ export class Swim {
     const { event = 'approval', by, comment, ...rest } = options;
     const answer = Object.entries({ approved: method === 'approve', by, comment }).filter(([, value]) => value !== undefined);
     await this.signal(id, event, Object.fromEntries(answer), rest);
+  }
+
+  #sharedCallsTo(endpoint: Endpoint): SharedCalls {
+    const calls = this.#sharedCalls.get(endpoint) ?? new SharedCalls(endpoint);
+    this.#sharedCalls.set(endpoint, calls);
+    return calls;
   }
 
   #scopeOf(options: CallOptions): Scope {

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { toBinary } from '@bufbuild/protobuf';
 import { Code } from '@connectrpc/connect';
-import { sendBatch } from '../dist/client/batch.js';
+import { sendBatch, sizeOf } from '../dist/client/batch.js';
 import { jobRequest } from '../dist/client/requests.js';
-import { SwimError } from '../dist/index.js';
+import { EnqueueJobRequestSchema } from '../dist/generated/swim/v1/workflows_pb.js';
+import { handler, SwimError } from '../dist/index.js';
 
 const entriesOf = (count, args, options = {}) =>
   Array.from({ length: count }, (_, index) => ({ request: jobRequest('a:b', args, { key: `${index}`, ...options }, '') }));
@@ -24,6 +26,17 @@ async function send(entries, answer, timeoutMs = 30_000) {
 test('a batch is split by count and by size', async () => {
   assert.deepEqual((await send(entriesOf(2_001), stored)).map(({ length }) => length), [1_000, 1_000, 1]);
   assert.deepEqual((await send(entriesOf(3, 'x'.repeat(900_000)), stored)).map(({ length }) => length), [2, 1]);
+});
+
+test('the size of a job is never underestimated', () => {
+  const text = '€'.repeat(1_000);
+  const many = Object.fromEntries(Array.from({ length: 500 }, (_, index) => [index, '']));
+  const options = [{}, { key: text }, { at: new Date(-1) }, { headers: { [text]: text } }, { labels: many }];
+  const requests = [
+    ...options.map((each) => jobRequest('a:b', {}, each, '')),
+    jobRequest(handler('a:b', { aliases: [`a:${'c'.repeat(60)}`] }, () => {}), text, {}, ''),
+  ];
+  for (const request of requests) assert.ok(sizeOf(request) >= toBinary(EnqueueJobRequestSchema, request).length);
 });
 
 test('only the jobs that may still succeed are sent again', async () => {

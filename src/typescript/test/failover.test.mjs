@@ -1,21 +1,12 @@
 // The client's retries, against a scripted node on the loopback interface.
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { createServer } from 'node:http2';
 import { test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
 import { Code, ConnectError, encodeBinaryHeader } from '@connectrpc/connect';
-import { connectNodeAdapter } from '@connectrpc/connect-node';
-import { Schedules } from '../dist/generated/swim/v1/schedules_pb.js';
-import { ErrorSchema, Workflows, WorkflowState } from '../dist/generated/swim/v1/workflows_pb.js';
-import { Swim } from '../dist/index.js';
+import { ErrorSchema, WorkflowState } from '../dist/generated/swim/v1/workflows_pb.js';
+import { rejection, start } from './scripted-node.mjs';
 
 const ID = '0123456789abcdef0123456789abcdef';
-
-function rejection(status, code, retryable) {
-  const trailer = encodeBinaryHeader(create(ErrorSchema, { code, message: `Scripted ${code}.`, retryable }), ErrorSchema);
-  return new ConnectError(code, status, { 'swim-error-bin': trailer });
-}
 
 // Returns a method that records its requests, and is unavailable for the first of them.
 function failing(count, requests, response) {
@@ -23,20 +14,6 @@ function failing(count, requests, response) {
     if (requests.push(request) <= count) throw rejection(Code.Unavailable, 'NO_REPLICA_REACHABLE', true);
     return response;
   };
-}
-
-async function start(context, methods, options = {}) {
-  const server = createServer(connectNodeAdapter({ routes: (router) => router.service(Workflows, methods).service(Schedules, methods) }));
-  const sessions = [];
-  await once(server.on('session', (session) => sessions.push(session)).listen(0, '127.0.0.1'), 'listening');
-  const warnings = [];
-  const logger = { info() {}, warn: (text) => warnings.push(text), error() {} };
-  const swim = new Swim({ servers: `127.0.0.1:${server.address().port}`, token: '', logger, ...options });
-  context.after(() => {
-    swim.close();
-    server.close();
-  });
-  return { swim, sessions, warnings };
 }
 
 test('a call outlasts an outage, and repeats a trigger or retry with the same ID', async (context) => {

@@ -1,4 +1,3 @@
-import { toBinary } from '@bufbuild/protobuf';
 import { SwimError } from '../errors.js';
 import {
   EnqueueJobRequestSchema, IfKeyExists, type BatchAnswer, type EnqueueJobRequest, type SubmitWorkflowResponse,
@@ -10,6 +9,9 @@ import { acceptOfferedId, REPLACEMENTS_MAX } from './call-ids.js';
 
 const JOBS_MAX = 1_000;
 const BYTES_MAX = 2 << 20;
+
+// This covers a field's tag, and its length or its number.
+const FIELD_BYTES = 12;
 
 /** A job of a batch, with the latest response about it. */
 export interface BatchEntry {
@@ -64,11 +66,24 @@ async function sendPart(failover: Failover, part: BatchEntry[], retryMs: number,
   }
 }
 
-function outcomeOf(answer: BatchAnswer | undefined): SubmitWorkflowResponse | SwimError {
+/** Returns a job's response, or the error with which a call of its own would have failed. */
+export function outcomeOf(answer: BatchAnswer | undefined): SubmitWorkflowResponse | SwimError {
   if (answer?.outcome.case === 'submitted') return answer.outcome.value;
   // eslint-disable-next-line @typescript-eslint/no-unsafe-enum-assignment -- Connect's codes are the gRPC status codes.
   if (answer?.outcome.case === 'error') return fromNodeError(answer.status, answer.outcome.value);
   return new SwimError('INTERNAL', 'The response of the node has no result for this job.', { retryable: true });
+}
+
+/** Returns an upper bound of a request's encoded size, which costs much less than encoding it. */
+export function sizeOf(request: EnqueueJobRequest): number {
+  let bytes = 0;
+  for (const { localName } of EnqueueJobRequestSchema.fields) {
+    const value = request[localName as keyof EnqueueJobRequest];
+    if (!value) continue;
+    if (typeof value !== 'object') bytes += FIELD_BYTES + (typeof value === 'string' ? Buffer.byteLength(value) : 0);
+    else for (const [name, text] of Object.entries(value)) bytes += 2 * FIELD_BYTES + Buffer.byteLength(name + String(text));
+  }
+  return bytes;
 }
 
 // A key with a rule appears only once in a part, because retrying some jobs of the part would otherwise reorder the key's jobs.
@@ -77,7 +92,7 @@ function* split(entries: readonly BatchEntry[]): Generator<BatchEntry[]> {
   let part: BatchEntry[] = [];
   let bytes = 0;
   for (const entry of entries) {
-    const size = toBinary(EnqueueJobRequestSchema, entry.request).length;
+    const size = sizeOf(entry.request);
     if (part.length === JOBS_MAX || (part.length > 0 && bytes + size > BYTES_MAX) || keys.has(keyOf(entry))) {
       yield part;
       [part, bytes] = [[], 0];

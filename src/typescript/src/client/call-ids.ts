@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto';
+import { randomFillSync } from 'node:crypto';
 import { rejectionOf } from '../transport/failure.js';
 import { shared } from '../util/shared.js';
 
@@ -10,6 +10,10 @@ export const REPLACEMENTS_MAX = 3;
 
 const latest = shared('callIds', () => ({ us: 0 }));
 
+// Generating random bytes has a high cost per call, so they are generated in advance.
+const random = Buffer.alloc(4_096);
+let used = random.length;
+
 /** A request that has a call ID, which orders the calls with one key even if they arrive late or twice. */
 export interface Ordered {
   callId: string;
@@ -18,14 +22,22 @@ export interface Ordered {
 
 /** Returns 32 random hexadecimal digits, for use as a key or an event ID. */
 export function newKey(): string {
-  return randomBytes(16).toString('hex');
+  return randomHex(16);
 }
 
 /** Returns 16 hexadecimal digits of Unix microseconds, which increase within the process, followed by 16 random digits. */
 export function newCallId(): string {
   const nowUs = Date.now() * 1_000;
   latest.us = latest.us >= nowUs && latest.us < nowUs + AHEAD_MAX_US ? latest.us + 1 : nowUs;
-  return latest.us.toString(16).padStart(16, '0') + randomBytes(8).toString('hex');
+  return latest.us.toString(16).padStart(16, '0') + randomHex(8);
+}
+
+function randomHex(bytes: number): string {
+  if (used + bytes > random.length) {
+    randomFillSync(random);
+    used = 0;
+  }
+  return random.toString('hex', used, (used += bytes));
 }
 
 /** If a node has rejected the request's call ID and offered another, puts that ID in the request and returns true. */

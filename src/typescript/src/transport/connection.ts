@@ -2,9 +2,9 @@ import { connect, type ClientHttp2Session } from 'node:http2';
 import type { Transport } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import type { Address } from './address.js';
+import { joinWrites } from './join-writes.js';
 import { openSocket, type OpenSocket } from './socket.js';
 import type { Token } from './token.js';
-import { traceHeaders } from './trace-headers.js';
 
 const WINDOW_BYTES = 4 << 20;
 
@@ -36,7 +36,8 @@ export class Connection {
       sessionManager: {
         authority: new URL(baseUrl).origin,
         request: (method, path, headers) => new Promise((resolve) => {
-          resolve(session.request({ ...headers, ':method': method, ':path': path }).on('error', () => undefined));
+          const stream = session.request({ ...headers, ':method': method, ':path': path }).on('error', () => undefined);
+          resolve(path.endsWith('/Connect') ? joinWrites(stream) : stream);
         }),
         notifyResponseByteRead: () => undefined,
       },
@@ -56,11 +57,11 @@ export class Connection {
     return this.#opened.pin === token?.pin;
   }
 
-  /** Makes a call, and passes it the headers that carry the token and the trace context. */
+  /** Makes a call, and passes it the headers that carry the token. */
   async use<T>(token: Token | undefined, call: (headers: Record<string, string>) => Promise<T>): Promise<T> {
     this.#calls++;
     try {
-      return await call({ ...traceHeaders(), ...(token && { authorization: `Bearer ${token.text}` }) });
+      return await call(token ? { authorization: `Bearer ${token.text}` } : {});
     } finally {
       this.#calls--;
       if (this.#isRetired) this.retire();

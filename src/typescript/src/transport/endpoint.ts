@@ -8,6 +8,7 @@ import { Connection } from './connection.js';
 import type { Credentials } from './credentials.js';
 import { describeFailure, rejectionOf, timedOut } from './failure.js';
 import type { Token } from './token.js';
+import { traceHeaders } from './trace-headers.js';
 
 // A NAT or firewall silently forgets an idle connection, and the next call on it would hang. Connecting again is much faster.
 const IDLE_MAX_MS = 20_000;
@@ -35,8 +36,8 @@ export class Endpoint {
   }
 
   /** Makes one try. It rejects with a `SwimError`, or with the signal's reason. */
-  async call<T>(call: Call<T>, limitMs: number, signal: AbortSignal | undefined): Promise<T> {
-    const timeoutMs = Math.ceil(Math.min(limitMs, TIMER_MAX_MS));
+  async call<T>(call: Call<T>, limitMs: number, signal: AbortSignal | undefined, trace = traceHeaders()): Promise<T> {
+    const timeoutMs = Math.ceil(Math.min(Math.max(limitMs, 1), TIMER_MAX_MS));
     const ended = new AbortController();
 
     // Sockets don't keep the process alive, so this timer also does that for as long as the call runs.
@@ -51,7 +52,7 @@ export class Endpoint {
         // A call that has joined another call's handshake may have a different token by now.
       } while (!link.connection.isVerifiedFor(token));
       const { api, connection } = link;
-      return await connection.use(token, (headers) => call(api, { headers, timeoutMs, signal: ended.signal }));
+      return await connection.use(token, (headers) => call(api, { headers: { ...trace, ...headers }, timeoutMs, signal: ended.signal }));
     } catch (thrown) {
       signal?.throwIfAborted();
       const error = ended.signal.aborted ? timedOut(this.address) : describeFailure(thrown, this.address);

@@ -15,6 +15,9 @@ const LAST_TRY_MS = 250;
 // A node allows a token 512 concurrent calls, which the token's other processes need too.
 const CALLS_MAX = 64;
 
+/** One try of a call on one node, which behaves like {@link Endpoint.call}. */
+export type Try<T> = (endpoint: Endpoint, limitMs: number) => Promise<T>;
+
 /** Returns the delay before a call is repeated. */
 export function retryDelay(failures: number, error: SwimError): number {
   return Math.max(backoff(failures, 100, 2_000), retryAfterMs(error));
@@ -44,13 +47,18 @@ export class Failover {
 
   /** Makes a call that a node answers immediately. */
   call<T>(call: Call<T>, signal: AbortSignal | undefined): Promise<T> {
+    return this.run((endpoint, limitMs) => endpoint.call(call, limitMs, signal), signal);
+  }
+
+  /** Like `call`, but the caller makes each try. */
+  run<T>(tryOn: Try<T>, signal: AbortSignal | undefined): Promise<T> {
     const calledAt = performance.now();
     let startedAt = calledAt;
 
     // The wait for the first turn counts only during an outage. A burst of calls doesn't time out, and doesn't outlast the limit either.
     const remaining = () => (this.#outage ? calledAt : startedAt) + this.timeoutMs - performance.now();
     const failures = new Map<Endpoint, Failure>();
-    const tryNodes = () => this.#tryNodes(call, 0, remaining, failures, signal);
+    const tryNodes = () => this.#tryNodes(tryOn, 0, remaining, failures, signal);
     const first = () => {
       startedAt = performance.now();
       return this.#outage && remaining() < Math.min(LAST_TRY_MS, this.timeoutMs / 2) ? Promise.reject(this.#outage) : tryNodes();
@@ -65,7 +73,8 @@ export class Failover {
     const deadline = performance.now() + this.timeoutMs + waitMs;
     const remaining = () => deadline - performance.now();
     const failures = new Map<Endpoint, Failure>();
-    return this.#repeat(() => this.#tryNodes(call, waitMs, remaining, failures, signal), remaining, failures, signal);
+    const tryOn: Try<T> = (endpoint, limitMs) => endpoint.call(call, limitMs, signal);
+    return this.#repeat(() => this.#tryNodes(tryOn, waitMs, remaining, failures, signal), remaining, failures, signal);
   }
 
   close(): void {
@@ -90,7 +99,7 @@ export class Failover {
 
   /** Runs one round. Returns undefined if no node has succeeded, and records why in `failures`. */
   async #tryNodes<T>(
-    call: Call<T>, waitMs: number, remaining: () => number, failures: Map<Endpoint, Failure>, signal: AbortSignal | undefined,
+    tryOn: Try<T>, waitMs: number, remaining: () => number, failures: Map<Endpoint, Failure>, signal: AbortSignal | undefined,
   ): Promise<{ response: T } | undefined> {
     const order = [...this.#endpoints.slice(this.#preferred), ...this.#endpoints.slice(0, this.#preferred)];
     for (const endpoint of order) {
@@ -98,7 +107,7 @@ export class Failover {
       if (failures.size > 0 && remaining() <= 0) break;
       const earlier = failures.get(endpoint);
       try {
-        const response = await endpoint.call(call, Math.min(FIRST_TRY_MS * 2 ** (earlier?.timeouts ?? 0) + waitMs, remaining()), signal);
+        const response = await tryOn(endpoint, Math.min(FIRST_TRY_MS * 2 ** (earlier?.timeouts ?? 0) + waitMs, remaining()));
         this.#preferred = this.#endpoints.indexOf(endpoint);
         this.#outage = undefined;
         return { response };

@@ -46,7 +46,9 @@ export function visibleHeaders(headers: CurrentJob['headers']): Record<string, s
 
 /** Returns the headers of new work: those of the running job, overridden by the caller's own, where `null` removes a header. */
 export function inheritHeaders(own: Readonly<Record<string, string | null>> | undefined): Record<string, string> {
-  const inherited = currentJob()?.headers ?? {};
+  const job = currentJob();
+  if (!job && !own) return {};
+  const inherited = job?.headers ?? {};
   const chosen = Object.entries({ ...visibleHeaders(inherited), ...own }).filter((entry): entry is [string, string] => entry[1] !== null);
   return Object.fromEntries([...chosen, ...Object.entries(inherited).filter(([name]) => LINEAGE_HEADERS.includes(name))]);
 }

@@ -28,9 +28,11 @@ export interface AttemptHost {
 export class Attempt {
   readonly #assignment: Assignment;
   readonly #host: AttemptHost;
-  readonly #stop = new AbortController();
-  readonly #throttle = new Throttle((update) => { this.#host.send(update); });
   #checkpointJson: string;
+
+  // Most attempts need neither of these, so they are created on demand.
+  #stop: AbortController | undefined;
+  #throttle: Throttle | undefined;
 
   constructor(assignment: Assignment, host: AttemptHost) {
     this.#assignment = assignment;
@@ -39,7 +41,7 @@ export class Attempt {
   }
 
   stop(reason: StopReason): void {
-    this.#stop.abort(abortErrorOf(reason));
+    (this.#stop ??= new AbortController()).abort(abortErrorOf(reason));
   }
 
   /** Never rejects, because whatever a handler does must fail only its attempt. */
@@ -57,7 +59,7 @@ export class Attempt {
       // The application's tracer has failed to start the span.
       return onError(thrown);
     } finally {
-      this.#throttle.flush();
+      this.#throttle?.flush();
     }
   }
 
@@ -79,7 +81,7 @@ export class Attempt {
   }
 
   #isStopped(): boolean {
-    return this.#stop.signal.aborted;
+    return this.#stop?.signal.aborted ?? false;
   }
 
   #onError(thrown: unknown, hasSensitiveValues: boolean): Outcome {
@@ -102,13 +104,13 @@ export class Attempt {
       readSignal: () => {
         onSignalRead?.();
         this.#host.poll();
-        return this.#stop.signal;
+        return (this.#stop ??= new AbortController()).signal;
       },
       readCheckpointJson: () => this.#checkpointJson,
       send: (update) => {
         if (update.case === 'checkpointJson') this.#checkpointJson = update.value;
-        if (update.case === 'checkpointJson' || update.case === 'progress') this.#throttle.put(update);
-        else this.#host.send(update);
+        if (update.case !== 'checkpointJson' && update.case !== 'progress') this.#host.send(update);
+        else (this.#throttle ??= new Throttle((held) => { this.#host.send(held); })).put(update);
       },
     });
   }

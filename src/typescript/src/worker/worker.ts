@@ -37,6 +37,7 @@ export class Worker {
   readonly #drainTimeoutMs: number;
   readonly #handlesSignals: boolean;
   readonly #attempts = new Map<string, Attempt>();
+  readonly #inbox: FromStream[] = [];
   readonly #gate = new StartGate();
   #port: MessagePort | undefined;
   #thread: Thread | undefined;
@@ -94,7 +95,7 @@ export class Worker {
 
     // The application's flags, such as a TypeScript loader or --input-type, aren't meant for this thread.
     const thread = (this.#thread = new Thread(file, { workerData, transferList: [port2], execArgv: [], name: 'swim-worker' }));
-    this.#port = port.on('message', (message: FromStream) => { this.#receive(message); });
+    this.#port = port.on('message', (messages: FromStream[]) => { this.#receiveAll(messages); });
     const ignoreSignals = this.#handlesSignals ? stopOnSignals(() => this.stop()) : undefined;
     thread.on('error', (error) => {
       // A process that stayed alive without its worker would look healthy while it runs nothing.
@@ -110,6 +111,12 @@ export class Worker {
       this.#starting?.resolve();
       resolve();
     }));
+  }
+
+  // An abort listener or a logger may poll, and the inbox keeps the messages in order even then.
+  #receiveAll(messages: readonly FromStream[]): void {
+    for (const message of messages) this.#inbox.push(message);
+    for (let next; (next = this.#inbox.shift());) this.#receive(next);
   }
 
   #receive(message: FromStream): void {
@@ -163,7 +170,7 @@ export class Worker {
   }
 
   #poll(): void {
-    for (let next; this.#port && (next = receiveMessageOnPort(this.#port));) this.#receive(next.message as FromStream);
+    for (let next; this.#port && (next = receiveMessageOnPort(this.#port));) this.#receiveAll(next.message as FromStream[]);
   }
 
   #send(message: ToStream): void {

@@ -7,7 +7,12 @@ import { Link } from './link.js';
 import { WorkerState } from './state.js';
 
 const { port, servers, credentials, hello, drainTimeoutMs, gateCells } = workerData as ThreadData;
-const post = (message: FromStream) => { port.postMessage(message); };
+
+// The assignments that arrive together cross to the application's thread together.
+const unposted: FromStream[] = [];
+const post = (message: FromStream) => {
+  if (unposted.push(message) === 1) process.nextTick(() => { port.postMessage(unposted.splice(0)); });
+};
 const state = new WorkerState(hello, drainTimeoutMs, new StartGate(gateCells), post);
 
 port.on('message', (message: ToStream) => { state.onApplicationMessage(message); });
