@@ -30,8 +30,8 @@ export function jobRequest(handler: Handler | string, args: unknown, options: En
   checkOptions('enqueue', options, ENQUEUE);
   const declared = typeof handler === 'string' ? {} : handler.options;
   const common = commonFields(options, namespace);
-  return create(EnqueueJobRequestSchema, {
-    ...common,
+  // Adding properties to a spread object is several times slower than this.
+  return create(EnqueueJobRequestSchema, Object.assign(common, {
     headers: withSensitive(common.headers, declared.sensitive ?? []),
     handler: nameOf(handler),
     argumentsJson: toArgumentsJson(args, typeof handler !== 'string'),
@@ -47,7 +47,7 @@ export function jobRequest(handler: Handler | string, args: unknown, options: En
     backoffMs: toInt64(options.backoff),
     maxBackoffMs: toInt64(options.maxBackoff),
     concurrencyKey: options.concurrencyKey,
-  });
+  }));
 }
 
 export function workflowRequest(document: string | object, options: SubmitOptions, namespace: string): SubmitWorkflowRequest {

@@ -67,6 +67,8 @@ export function readNumber(text: string, nearest: number): JsonNumber {
 
 /** Returns false if `JSON.parse` is certain to read every number in the text as `readNumber` would. */
 export function mayHaveInexactNumber(json: string): boolean {
+  // Unlike matchAll, search doesn't copy the expression.
+  if (json.search(MAYBE_INEXACT) < 0) return false;
   for (const { 0: match, 1: text, index } of json.matchAll(MAYBE_INEXACT)) {
     if (!AFTER_NUMBER.includes(json.charAt(index + match.length))) continue;
     const nearest = Number(text);
