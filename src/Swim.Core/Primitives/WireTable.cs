@@ -23,12 +23,13 @@ internal sealed class WireTable<TType, TBase>
 
     public void Write(ref MessagePackWriter writer, TBase value)
     {
+        var valueType = value!.GetType();
         foreach (var row in _rows)
         {
-            if (row.TryWrite(ref writer, value)) return;
+            if (row.MayApplyTo(valueType) && row.TryWrite(ref writer, value)) return;
         }
 
-        Invariant.Holds(false, $"every message has bytes, {value!.GetType().Name} has none");
+        Invariant.Holds(false, $"every message has bytes, {valueType.Name} has none");
     }
 
     /// <summary>
@@ -44,16 +45,19 @@ internal sealed class WireTable<TType, TBase>
         return row.Read(ref reader, count - 1);
     }
 
-    private abstract class Row(TType type)
+    private abstract class Row(TType type, Type? sealedType)
     {
         public TType Type => type;
+
+        // This rules out nearly all rows, and costs much less than the generic cast in `TryWrite`.
+        public bool MayApplyTo(Type valueType) => sealedType is null || ReferenceEquals(sealedType, valueType);
 
         public abstract bool TryWrite(ref MessagePackWriter writer, TBase value);
 
         public abstract TBase Read(ref MessagePackReader reader, int count);
     }
 
-    private sealed class Row<T>(TType type, byte typeCode, WireForm<T> form) : Row(type)
+    private sealed class Row<T>(TType type, byte typeCode, WireForm<T> form) : Row(type, typeof(T).IsSealed ? typeof(T) : null)
         where T : TBase
     {
         public override bool TryWrite(ref MessagePackWriter writer, TBase value)

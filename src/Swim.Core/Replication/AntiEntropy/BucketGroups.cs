@@ -22,6 +22,8 @@ internal static class BucketGroups
 
     public static int Of(int bucket) => bucket / Size;
 
+    public static IEnumerable<int> BucketsOf(int group) => Enumerable.Range(group * Size, Size);
+
     /// <summary>
     /// Returns the digest of each group, computed from the digests of its buckets, which must be in ascending order. A group without
     /// buckets has the digest 0.

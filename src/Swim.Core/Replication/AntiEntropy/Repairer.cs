@@ -154,10 +154,11 @@ internal sealed class Repairer(
     /// <summary>Responds to a peer's exchange with the digests of the shared buckets.</summary>
     public void OnOpen(NodeId from, RepairOpen open)
     {
-        var offered = _shared.OfferedTo(from, open.Asked);
+        var offered = _shared.OfferedTo(from, open.Asked, open.Groups);
 
-        // The root doesn't cover buckets that the peer has explicitly requested, so their digests are always sent.
-        var equal = open.Asked is null && open.Root == SharedBuckets.RootOf(offered);
+        // The root doesn't cover buckets that the peer has explicitly requested, so their digests are always sent. A request for groups
+        // follows a comparison of the roots.
+        var equal = open is { Asked: null, Groups: null } && open.Root == SharedBuckets.RootOf(offered);
         if (equal) RecordEqualBuckets(from, offered);
         turn.Send(from, _shared.CreateResponse(from, open, equal, offered));
         ResendOpenIfUnanswered(from);
@@ -199,8 +200,8 @@ internal sealed class Repairer(
         exchange.HasDigests = true;
         _shared.RecordResponse(exchange, digests.Ring, digests.WallMs, digests.Newest);
         // Equal roots say something about the current buckets only if nothing has changed here since the root was sent.
-        var common = _shared.CommonWith(from);
-        if (digests.Equal && exchange.Root == SharedBuckets.RootOf(common)) RecordEqualBuckets(from, common);
+        if (digests.Equal && _shared.CommonWith(from) is var common && exchange.Root == SharedBuckets.RootOf(common))
+            RecordEqualBuckets(from, common);
         var differing = digests.Equal ? [] : FindDifferingBuckets(from, exchange, digests.Buckets);
         foreach (var bucket in differing) exchange.Queue[bucket] = new BucketRepair(bucket);
         // The initial sync doesn't wait for a bucket that only this node has, unless the peer may reject old workflows in it.
@@ -580,9 +581,9 @@ internal sealed class Repairer(
             }
         }
 
-        foreach (var bucket in _shared.CommonWith(peer))
+        foreach (var bucket in _shared.CommonWith(peer, exchange.Groups))
         {
-            if (!same.Contains(bucket.Number) && exchange.Includes(bucket.Number)) differing.Add(bucket.Number);
+            if (!same.Contains(bucket.Number)) differing.Add(bucket.Number);
         }
 
         return differing;

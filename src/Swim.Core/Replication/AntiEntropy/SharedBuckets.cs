@@ -12,17 +12,18 @@ internal sealed class SharedBuckets(TurnContext turn, CellStore store)
 {
     /// <summary>
     /// Returns the local buckets that the peer should store, including those that this node no longer owns, and the buckets that the peer
-    /// has explicitly requested.
+    /// has explicitly requested. If there are <paramref name="groups"/>, the buckets of other groups are left out.
     /// </summary>
-    public List<Bucket> OfferedTo(NodeId peer, BucketSet? requested) =>
-        [.. store.Buckets.Where(bucket => IsRequested(requested, bucket.Number)
+    public List<Bucket> OfferedTo(NodeId peer, BucketSet? requested, IReadOnlyCollection<int>? groups) =>
+        [.. BucketsIn(groups).Where(bucket => IsRequested(requested, bucket.Number)
             ? bucket.IsInUse || bucket.HasLowWaterMark
             : bucket.IsInUse && turn.Placement.Holds(peer, bucket.Number))];
 
     /// <summary>
     /// Returns the local buckets that both nodes should store. This node needs no updates for a bucket that it is handing off.
     /// </summary>
-    public IEnumerable<Bucket> CommonWith(NodeId peer) => OfferedTo(peer, null).Where(bucket => turn.Placement.Holds(bucket.Number));
+    public IEnumerable<Bucket> CommonWith(NodeId peer, IReadOnlyCollection<int>? groups = null) =>
+        OfferedTo(peer, null, groups).Where(bucket => turn.Placement.Holds(bucket.Number));
 
     /// <summary>Returns one hash over all the buckets. It is equal on two nodes if nothing differs.</summary>
     public static ulong RootOf(IEnumerable<Bucket> buckets)
@@ -48,7 +49,6 @@ internal sealed class SharedBuckets(TurnContext turn, CellStore store)
         var (ring, wallMs) = (turn.Placement.Map.Fingerprint, turn.Now.WallMs);
         if (open.Groups is null && digests.Count > BucketGroups.DirectMax)
             return new RepairGroups(open.Exchange, BucketGroups.DigestsOf(digests), ring, wallMs) { Newest = newestWriter };
-        if (open.Groups is { } groups) digests.RemoveAll(digest => !groups.Contains(BucketGroups.Of(digest.Bucket)));
         return new RepairDigests(open.Exchange, isEqual, digests, ring, wallMs) { Newest = newestWriter };
     }
 
@@ -58,6 +58,9 @@ internal sealed class SharedBuckets(TurnContext turn, CellStore store)
         exchange.RecordResponse(ring, wallMs);
         store.Writers.Add(newestWriter);
     }
+
+    private IEnumerable<Bucket> BucketsIn(IReadOnlyCollection<int>? groups) =>
+        groups?.SelectMany(BucketGroups.BucketsOf).Select(store.Find).OfType<Bucket>() ?? store.Buckets;
 
     private static bool IsRequested(BucketSet? requested, int bucket) => bucket < Buckets.Count && requested?.Contains(bucket) == true;
 }

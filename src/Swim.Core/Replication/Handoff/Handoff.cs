@@ -263,9 +263,9 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
         if (!ReferenceEquals(_foreignBucketsKey.Placement, turn.Placement) || _foreignBucketsKey.Opened != store.OpenedBucketCount)
         {
             _foreignBucketsKey = (turn.Placement, store.OpenedBucketCount);
-            _foreignBuckets =
-                [.. store.WorkflowBuckets.Select(static bucket => bucket.Number)
-                    .Where(bucketNumber => !turn.Placement.Holds(bucketNumber))];
+
+            // A young node opens buckets on every tick, so this reads only their numbers. Visiting each bucket would take milliseconds.
+            _foreignBuckets = [.. store.BucketNumbers.Where(bucketNumber => !turn.Placement.Holds(bucketNumber))];
         }
 
         return [.. _foreignBuckets.Select(store.Find).OfType<Bucket>().Where(static bucket => bucket.IsInUse || bucket.HasLowWaterMark)];

@@ -55,6 +55,9 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
     /// <summary>The buckets that have any state, in ascending order.</summary>
     public IEnumerable<Bucket> Buckets => _buckets.Values;
 
+    /// <summary>The numbers of <see cref="Buckets"/>.</summary>
+    public IEnumerable<int> BucketNumbers => _buckets.Keys;
+
     /// <summary>All buckets except the system bucket, in ascending order.</summary>
     public IEnumerable<Bucket> WorkflowBuckets =>
         _buckets.Values.Where(static bucket => bucket.Number != Swim.Core.Primitives.Buckets.System);

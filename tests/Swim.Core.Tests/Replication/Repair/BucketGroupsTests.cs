@@ -25,6 +25,23 @@ public sealed class BucketGroupsTests
     }
 
     [Fact]
+    public void A_request_for_one_group_visits_only_its_buckets()
+    {
+        FillAll(0, Enumerable.Range(0, Buckets.Count));
+        var request = new RepairOpen(1, 0) { Groups = [5] };
+        RepairDigests? response = null;
+        _pair.Wire = (_, message) => response = message as RepairDigests;
+        _pair.Deliver(0, request);
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        _pair.Deliver(0, request);
+
+        // The digests of all buckets take 64 KiB.
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 1, 40_000);
+        Assert.Equal(Enumerable.Range(320, 64), response!.Buckets.Select(static digest => digest.Bucket));
+    }
+
+    [Fact]
     public void Few_buckets_take_no_question_more()
     {
         for (var side = 0; side < 2; side++) FillAll(side, Enumerable.Range(0, BucketGroups.DirectMax));
