@@ -8,10 +8,14 @@ namespace Swim.Node.Disk;
 /// <summary>Writes records to a <see cref="CellLog"/> on a dedicated thread.</summary>
 /// <remarks>
 /// Any thread can append, and records are written in the order of their positions. Records that arrive during one sync form the next batch,
-/// which is group commit without a timer (DeWitt et al. 1984). Checkpoint pieces are written between batches.
+/// which is group commit without a timer (DeWitt et al. 1984). Checkpoint pieces are written between batches. They are paced by the growth
+/// of the log, because a checkpoint at full speed takes much of the processor for seconds, and on all replicas at the same time.
 /// </remarks>
 internal sealed class DiskWriter : IDisposable
 {
+    // A checkpoint is at most about as large as the log that made it due, so it ends within a quarter of the time until the next one.
+    private const int CheckpointBytesPerLogByte = 4;
+
     private readonly object _gate = new();
     private readonly CellLog _log;
     private readonly DiskWriterOptions _options;
@@ -25,6 +29,8 @@ internal sealed class DiskWriter : IDisposable
     private bool _isStopping;
     private Exception? _failure;
     private CheckpointPiece? _queuedPiece;
+    private long _pieceQueuedAt;
+    private long _bytesSincePieceQueued;
 
     // Only the writer thread changes these fields, except that any thread can set `_isCheckpointWanted`.
     private List<(ReadOnlyMemory<byte> Record, TouchedBuckets Buckets)> _batch = [];
@@ -85,6 +91,7 @@ internal sealed class DiskWriter : IDisposable
             if (_failure is not null || _isStopping) throw new DiskWriterStoppedException(_failure);
             _queue.Add((record, buckets));
             _queuedBytes += record.Length;
+            _bytesSincePieceQueued += record.Length;
             if (_queue.Count == 1) Monitor.PulseAll(_gate);
             return ++_position;
         }
@@ -97,7 +104,7 @@ internal sealed class DiskWriter : IDisposable
         lock (_gate)
         {
             Invariant.Holds(_queuedPiece is null, "one piece of a checkpoint waits at a time");
-            _queuedPiece = piece;
+            (_queuedPiece, _pieceQueuedAt, _bytesSincePieceQueued) = (piece, Stopwatch.GetTimestamp(), 0);
             Monitor.PulseAll(_gate);
         }
     }
@@ -142,21 +149,30 @@ internal sealed class DiskWriter : IDisposable
         }
     }
 
-    // Waits for records or a checkpoint piece, and takes everything that is queued. Returns false if the writer is stopping and nothing is
+    // Waits for records or a checkpoint piece, and takes everything that is due. Returns false if the writer is stopping and nothing is
     // left.
     private bool TakeBatch()
     {
         lock (_gate)
         {
-            while (_queue.Count == 0 && _queuedPiece is null && !_isStopping) Monitor.Wait(_gate);
+            while (_queue.Count == 0 && !_isStopping && MsUntilPieceIsDue() is not 0 and var delayMs) Monitor.Wait(_gate, delayMs);
             _batch.Clear();
             (_batch, _queue) = (_queue, _batch);
             _queuedBytes = 0;
             // A checkpoint piece is discarded during shutdown, because writing it would only delay the shutdown.
-            (_currentPiece, _queuedPiece) = (_isStopping ? null : _queuedPiece, null);
+            if (_isStopping) _queuedPiece = null;
+            else if (MsUntilPieceIsDue() == 0) (_currentPiece, _queuedPiece) = (_queuedPiece, null);
             Monitor.PulseAll(_gate);
             return _batch.Count > 0 || _currentPiece is not null;
         }
+    }
+
+    private int MsUntilPieceIsDue()
+    {
+        if (_queuedPiece is not { PacedBytes: var bytes }) return Timeout.Infinite;
+        if (_bytesSincePieceQueued * CheckpointBytesPerLogByte >= bytes) return 0;
+        var delay = TimeSpan.FromSeconds((double)bytes / _options.CheckpointBytesPerSecond) - Stopwatch.GetElapsedTime(_pieceQueuedAt);
+        return (int)Math.Max(0, delay.TotalMilliseconds);
     }
 
     // Writes and syncs the batch. Returns false if the writer was stopped while the disk was full. Nothing more may be written then,

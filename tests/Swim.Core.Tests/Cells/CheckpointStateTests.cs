@@ -160,6 +160,25 @@ public sealed class CheckpointStateTests
         Assert.True(core.LastStamp > (isLost ? lost : first), "a stamp is above all earlier ones");
     }
 
+    [Theory]
+    [InlineData(0, false, true)]
+    [InlineData(0, true, false)]
+    [InlineData(256 << 20, false, false)]
+    public void A_checkpoint_is_paced_unless_memory_or_disk_space_is_short(long freedBytes, bool isDiskShort, bool isPaced)
+    {
+        var store = new CellStore(new HybridLogicalClock(), new StoreResources(memoryBytes: 1 << 30));
+        store.UseWriter(9);
+        for (var number = 1; number <= 40; number++) store.Write(_self, new HlcTimestamp((ulong)number), Key(number), [(byte)number]);
+        (store.History.FreedBytes, store.History.IsDiskNearlyFull) = (freedBytes, isDiskShort);
+        var checkpointer = new Checkpointer(store);
+        checkpointer.Begin(1);
+
+        var (first, second) = (checkpointer.Next(1), checkpointer.Next(1));
+
+        Assert.NotEmpty(second.Blocks);
+        Assert.Equal((0, isPaced ? second.Blocks.Sum(static block => block.Bytes.Length) : 0), (first.PacedBytes, second.PacedBytes));
+    }
+
     private CellStore Open(out CellLog log, out RecoveryReport report)
     {
         var store = new CellStore(new HybridLogicalClock());

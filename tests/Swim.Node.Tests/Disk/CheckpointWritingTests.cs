@@ -49,6 +49,40 @@ public sealed class CheckpointWritingTests : IDisposable
         Assert.True(report.CheckpointPosition > 0 && report.LastPosition >= report.CheckpointPosition, $"{report}");
     }
 
+    [Fact]
+    public void A_paced_piece_waits_until_the_log_has_grown_by_a_quarter_of_its_size_and_delays_no_record()
+    {
+        using var disk = LinuxDisk.OpenDirectory(_directory.Path);
+        using var ended = new BlockingCollection<CheckpointStep>();
+        using var persisted = new BlockingCollection<long>();
+        using var writer = new DiskWriter(
+            CellLog.Open(disk, _options, _ => { }, out _), new DiskWriterOptions { CheckpointBytesPerSecond = 1 },
+            new DiskEvents(persisted.Add, failure => throw failure, _ => { }) { OnPieceWritten = ended.Add });
+        var position = writer.Append(new byte[100]);
+        Assert.Equal(position, Next(persisted));
+
+        writer.Write(Piece(position, 3) with { BeginsRound = true, EndsRound = true, PacedBytes = 1_600 });
+        for (var record = 0; record < 3; record++) Assert.Equal(writer.Append(new byte[100]), Next(persisted));
+        Assert.Empty(ended);
+
+        writer.Append(new byte[100]);
+        Assert.Equal(CheckpointStep.Completed, Next(ended));
+    }
+
+    [Fact]
+    public void A_paced_piece_is_written_even_if_no_record_follows()
+    {
+        using var disk = LinuxDisk.OpenDirectory(_directory.Path);
+        using var ended = new BlockingCollection<CheckpointStep>();
+        using var writer = new DiskWriter(
+            CellLog.Open(disk, _options, _ => { }, out _), new DiskWriterOptions(),
+            new DiskEvents(_ => { }, failure => throw failure, _ => { }) { OnPieceWritten = ended.Add });
+
+        writer.Write(Piece(writer.Append(new byte[100]), 3) with { BeginsRound = true, EndsRound = true, PacedBytes = 256 << 10 });
+
+        Assert.Equal(CheckpointStep.Completed, Next(ended));
+    }
+
     // Gives the position of the last record. Nobody is asked twice before the first answer.
     private static long AppendUntilDue(DiskWriter writer, BlockingCollection<bool> due)
     {

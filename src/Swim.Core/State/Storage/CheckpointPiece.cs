@@ -25,6 +25,9 @@ internal sealed record CheckpointPiece(long Base, long Through, int Shard, IRead
     /// <summary>True for the last piece of a round, which commits the checkpoint.</summary>
     public bool EndsRound { get; init; }
 
+    /// <summary>The size of the blocks if the host may delay the piece to spread the round's cost, or else 0.</summary>
+    public int PacedBytes { get; init; }
+
     /// <summary>The node-wide state. Only the last piece has it.</summary>
     public ReadOnlyMemory<byte> Meta { get; init; }
 

@@ -69,6 +69,7 @@ internal sealed class Checkpointer(CellStore store)
             ClosesSegment = _isFirstPiece && _closesSegment,
             EndsShard = endsShard,
             EndsRound = _remainingShards.Count == 0,
+            PacedBytes = MayDelay(blocks) ? blocks.Sum(static block => block.Bytes.Length) : 0,
             Meta = _remainingShards.Count == 0 ? store.EncodeMeta() : default,
         };
         _isFirstPiece = false;
@@ -91,6 +92,11 @@ internal sealed class Checkpointer(CellStore store)
         _roundBuckets = [];
         IsInProgress = false;
     }
+
+    // A node that is short of memory or disk space may be waiting for the round, and the piece of a large bucket pins memory.
+    private bool MayDelay(IReadOnlyList<CheckpointBlock> blocks) =>
+        !_isFirstPiece && blocks is not BucketBlocks && !store.History.IsDiskNearlyFull
+        && store.Resources.Shares.PressureAt(store.Resources.Memory.Bytes + store.History.FreedBytes) < MemoryPressure.Moderate;
 
     private (IReadOnlyList<CheckpointBlock> Blocks, bool EndsShard) TakeBlocks(int shard)
     {
