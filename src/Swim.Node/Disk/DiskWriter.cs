@@ -39,6 +39,9 @@ internal sealed class DiskWriter : IDisposable
     private CheckpointPiece? _currentPiece;
     private bool _isCheckpointInProgress;
 
+    // The number of checkpoints that must end before a requested one has ended. Somebody waits for them, so they aren't paced.
+    private int _urgentCheckpoints;
+
     private volatile bool _isCheckpointWanted;
     private long _logBytes;
     private long _checkpointBytes;
@@ -170,7 +173,7 @@ internal sealed class DiskWriter : IDisposable
     private int MsUntilPieceIsDue()
     {
         if (_queuedPiece is not { PacedBytes: var bytes }) return Timeout.Infinite;
-        if (_bytesSincePieceQueued * CheckpointBytesPerLogByte >= bytes) return 0;
+        if (_urgentCheckpoints > 0 || _bytesSincePieceQueued * CheckpointBytesPerLogByte >= bytes) return 0;
         var delay = TimeSpan.FromSeconds((double)bytes / _options.CheckpointBytesPerSecond) - Stopwatch.GetElapsedTime(_pieceQueuedAt);
         return (int)Math.Max(0, delay.TotalMilliseconds);
     }
@@ -198,8 +201,13 @@ internal sealed class DiskWriter : IDisposable
 
     private void RequestCheckpointIfDue()
     {
-        if (_isCheckpointWanted) _log.ExpediteCheckpoint();
-        _isCheckpointWanted = false;
+        if (_isCheckpointWanted)
+        {
+            _isCheckpointWanted = false;
+            _urgentCheckpoints = _isCheckpointInProgress ? 2 : 1;
+            _log.ExpediteCheckpoint();
+        }
+
         if (_isCheckpointInProgress || _events.OnCheckpointDue is null || !_log.IsCheckpointDue) return;
         _isCheckpointInProgress = true;
         _events.OnCheckpointDue();
@@ -211,7 +219,7 @@ internal sealed class DiskWriter : IDisposable
         if (_currentPiece is null) return;
         var step = _log.Write(_currentPiece);
         _currentPiece = null;
-        if (step != CheckpointStep.Written) _isCheckpointInProgress = false;
+        if (step != CheckpointStep.Written) (_isCheckpointInProgress, _urgentCheckpoints) = (false, Math.Max(0, _urgentCheckpoints - 1));
         Volatile.Write(ref _logBytes, _log.Bytes);
         Volatile.Write(ref _checkpointBytes, _log.CheckpointBytes);
         _events.OnPieceWritten?.Invoke(step);

@@ -70,6 +70,21 @@ public sealed class CheckpointWritingTests : IDisposable
     }
 
     [Fact]
+    public void A_requested_checkpoint_is_not_paced()
+    {
+        using var disk = LinuxDisk.OpenDirectory(_directory.Path);
+        using var ended = new BlockingCollection<CheckpointStep>();
+        using var writer = new DiskWriter(
+            CellLog.Open(disk, _options, _ => { }, out _), new DiskWriterOptions { CheckpointBytesPerSecond = 1 },
+            new DiskEvents(_ => { }, failure => throw failure, _ => { }) { OnPieceWritten = ended.Add });
+
+        writer.ExpediteCheckpoint();
+        writer.Write(Piece(writer.Append(new byte[100]), 3) with { BeginsRound = true, EndsRound = true, PacedBytes = 256 << 10 });
+
+        Assert.Equal(CheckpointStep.Completed, Next(ended));
+    }
+
+    [Fact]
     public void A_paced_piece_is_written_even_if_no_record_follows()
     {
         using var disk = LinuxDisk.OpenDirectory(_directory.Path);
