@@ -64,11 +64,12 @@ internal readonly record struct WorkflowId(ulong Place, ulong Content) : ICompar
     private static bool TryParseHex(ReadOnlySpan<char> digits, out ulong value) =>
         ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out value);
 
-    // The hash is cryptographic, because it decides whether two submissions with the same key are the same.
+    // The hash is cryptographic, because it decides whether two submissions with the same key are the same. An input is
+    // stored as it was sent, but its spelling must not affect the ID.
     private static ulong ContentOf(ReadOnlySpan<byte> definition, ReadOnlySpan<byte> input)
     {
         definition = HashedJson.Of(definition);
-        input = HashedJson.Of(input);
+        input = HashedJson.Of(JsonRewriter.Canonical(input));
         var length = Encoding.ASCII.GetBytes(definition.Length.ToString(CultureInfo.InvariantCulture) + ":");
         var hash = _hash ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         hash.AppendData(length);

@@ -31,6 +31,14 @@ internal sealed class InputQuestions
     public bool AreAnsweredAlikeBy(RunInput input) =>
         !_isIndirect && _lookups.TrueForAll(lookup => Follow(input.Value, lookup.Path) == (lookup.Steps, lookup.Kind));
 
+    /// <summary>Performs the same check on an input's bytes, which are read only as deep as the longest path.</summary>
+    internal bool AreAnsweredAlikeBy(UserJson input)
+    {
+        var depth = 0;
+        foreach (var lookup in _lookups) depth = Math.Max(depth, lookup.Path.Count);
+        return AreAnsweredAlikeBy(input.Outline(depth));
+    }
+
     /// <summary>Performs the same check on a parsed document, which is null if there is no input.</summary>
     internal bool AreAnsweredAlikeBy(DocumentNode? input)
     {

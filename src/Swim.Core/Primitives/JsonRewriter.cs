@@ -1,0 +1,238 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json;
+using System.Text.Unicode;
+
+namespace Swim.Core.Primitives;
+
+/// <summary>
+/// Validates JSON and copies it in one pass, without a tree. The copy has no white space, and its strings have minimal escapes. The
+/// canonical form also has sorted names and normalized numbers. Each thread caches one instance to avoid allocations.
+/// </summary>
+internal sealed class JsonRewriter
+{
+    /// <summary>The maximum nesting depth of objects and arrays.</summary>
+    public const int DepthMax = 64;
+
+    /// <summary>The maximum number of values.</summary>
+    public const int ValuesMax = 1_000_000;
+
+    private const int CachedBytesMax = 32 * 1024;
+    private const int CachedMembersMax = 1_024;
+
+    private static readonly SearchValues<byte> BytesToEscape =
+        SearchValues.Create([.. Enumerable.Range(0, 0x20).Select(static code => (byte)code), (byte)'"', (byte)'\\']);
+
+    [ThreadStatic]
+    private static JsonRewriter? _cached;
+
+    private readonly Comparison<Member> _byName;
+
+    // The members of all open objects, outermost first.
+    private Member[] _members = new Member[16];
+    private byte[] _output = [];
+    private byte[] _scratch = [];
+    private int _memberCount;
+    private int _length;
+    private int _valueCount;
+    private bool _isCanonical;
+
+    private JsonRewriter() => _byName = (left, right) => NameOf(left).SequenceCompareTo(NameOf(right));
+
+    /// <summary>Returns a copy that keeps the order of members and the spelling of numbers, or null if the JSON is invalid.</summary>
+    public static byte[]? Compact(ReadOnlySpan<byte> json) => (_cached ??= new()).Rewrite(json, isCanonical: false);
+
+    /// <summary>Returns the canonical form. If the JSON is invalid or canonical already, returns <paramref name="json"/> itself.</summary>
+    public static ReadOnlySpan<byte> Canonical(ReadOnlySpan<byte> json) => CanonicalIfDifferent(json) is { } other ? other : json;
+
+    /// <inheritdoc cref="Canonical(ReadOnlySpan{byte})"/>
+    public static ReadOnlyMemory<byte> ToCanonical(ReadOnlyMemory<byte> json) =>
+        CanonicalIfDifferent(json.Span) is { } other ? other : json;
+
+    /// <summary>Returns true if two texts are identical, or have the same canonical form.</summary>
+    public static bool AreEqual(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>
+        left.SequenceEqual(right) || Canonical(left).SequenceEqual(Canonical(right));
+
+    private static byte[]? CanonicalIfDifferent(ReadOnlySpan<byte> json) => (_cached ??= new()).Rewrite(json, isCanonical: true);
+
+    private byte[]? Rewrite(ReadOnlySpan<byte> json, bool isCanonical)
+    {
+        if (json.IsEmpty || !Utf8.IsValid(json)) return null;
+        (_isCanonical, _length, _memberCount, _valueCount) = (isCanonical, 0, 0, 0);
+        if (_output.Length < json.Length) _output = GC.AllocateUninitializedArray<byte>(json.Length);
+        try
+        {
+            var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = DepthMax });
+            if (!reader.Read() || !TryCopyValue(ref reader) || reader.Read()) return null;
+            var written = _output.AsSpan(0, _length);
+            if (isCanonical && written.SequenceEqual(json)) return null;
+            return _length == _output.Length && _length > CachedBytesMax ? _output : written.ToArray();
+        }
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
+        {
+            // The reader reports invalid syntax and unpaired surrogates only by throwing.
+            return null;
+        }
+        finally
+        {
+            if (Math.Max(_output.Length, _scratch.Length) > CachedBytesMax || _members.Length > CachedMembersMax) _cached = null;
+        }
+    }
+
+    private bool TryCopyValue(ref Utf8JsonReader reader)
+    {
+        if (++_valueCount > ValuesMax) return false;
+        switch (reader.TokenType)
+        {
+            case JsonTokenType.StartObject: return TryCopyObject(ref reader);
+            case JsonTokenType.StartArray: return TryCopyArray(ref reader);
+            case JsonTokenType.Number: return TryCopyNumber(reader.ValueSpan);
+            case JsonTokenType.String: CopyString(ref reader); return true;
+            default: Put(reader.ValueSpan); return true;
+        }
+    }
+
+    private bool TryCopyArray(ref Utf8JsonReader reader)
+    {
+        Put('[');
+        var start = _length;
+        while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
+        {
+            if (_length > start) Put(',');
+            if (!TryCopyValue(ref reader)) return false;
+        }
+
+        Put(']');
+        return true;
+    }
+
+    private bool TryCopyObject(ref Utf8JsonReader reader)
+    {
+        Put('{');
+        var (first, start) = (_memberCount, _length);
+        while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
+        {
+            if (_length > start) Put(',');
+            var memberStart = _length;
+            var name = CopyString(ref reader);
+            var (nameLength, unescaped) = (name.Length, name.Length + 2 == _length - memberStart ? null : name.ToArray());
+            Put(':');
+            if (!reader.Read() || !TryCopyValue(ref reader)) return false;
+            if (_memberCount == _members.Length) Array.Resize(ref _members, 2 * _memberCount);
+            _members[_memberCount++] = new Member(memberStart, _length, nameLength, unescaped);
+        }
+
+        var members = _members.AsSpan(first.._memberCount);
+        _memberCount = first;
+        if (!AreAscending(members))
+        {
+            members.Sort(_byName);
+            // Sorted names fail to ascend only if one appears twice.
+            if (!AreAscending(members)) return false;
+            if (_isCanonical) Reorder(members, start);
+        }
+
+        Put('}');
+        return true;
+    }
+
+    private bool AreAscending(ReadOnlySpan<Member> members)
+    {
+        for (var index = 1; index < members.Length; index++)
+        {
+            if (NameOf(members[index - 1]).SequenceCompareTo(NameOf(members[index])) >= 0) return false;
+        }
+
+        return true;
+    }
+
+    private void Reorder(ReadOnlySpan<Member> members, int start)
+    {
+        var original = Scratch(_length - start);
+        _output.AsSpan(start.._length).CopyTo(original);
+        _length = start;
+        foreach (var member in members)
+        {
+            if (_length > start) Put(',');
+            Put(original[(member.Start - start)..(member.End - start)]);
+        }
+    }
+
+    private bool TryCopyNumber(ReadOnlySpan<byte> text)
+    {
+        if (text.Length > JsonNumber.DigitsMax) return false;
+        var exponent = text.IndexOfAny((byte)'e', (byte)'E');
+        // A short number with at most two digits in its exponent is far from every limit.
+        var isModest = text.Length < 100 && (exponent < 0 || text[(exponent + 1)..].TrimStart("+-"u8).Length <= 2);
+        if (!isModest && !JsonNumber.Holds(Encoding.ASCII.GetString(text))) return false;
+        if (!_isCanonical) Put(text);
+        else if (exponent < 0) Put(TrimZeros(text));
+        else Put(Encoding.ASCII.GetBytes(JsonNumber.TextOf(Encoding.ASCII.GetString(text))));
+        return true;
+    }
+
+    private static ReadOnlySpan<byte> TrimZeros(ReadOnlySpan<byte> number)
+    {
+        if (number[^1] == '0' && number.Contains((byte)'.')) number = number.TrimEnd((byte)'0').TrimEnd((byte)'.');
+        return number.SequenceEqual("-0"u8) ? "0"u8 : number;
+    }
+
+    // Returns the string without escapes. The span is valid until the next token is copied.
+    private ReadOnlySpan<byte> CopyString(scoped ref Utf8JsonReader reader)
+    {
+        Put('"');
+        if (!reader.ValueIsEscaped)
+        {
+            var start = _length;
+            Put(reader.ValueSpan);
+            Put('"');
+            return _output.AsSpan(start..(_length - 1));
+        }
+
+        var text = Scratch(reader.ValueSpan.Length);
+        text = text[..reader.CopyString(text)];
+        var rest = text;
+        for (; rest.IndexOfAny(BytesToEscape) is >= 0 and var index; rest = rest[(index + 1)..])
+        {
+            Put(rest[..index]);
+            Escape(rest[index]);
+        }
+
+        Put(rest);
+        Put('"');
+        return text;
+    }
+
+    private void Escape(byte character)
+    {
+        Put('\\');
+        var index = "\"\\\b\t\n\f\r"u8.IndexOf(character);
+        if (index >= 0) Put("\"\\btnfr"[index]);
+        else Put([(byte)'u', (byte)'0', (byte)'0', "01"u8[character >> 4], "0123456789abcdef"u8[character & 0xf]]);
+    }
+
+    private ReadOnlySpan<byte> NameOf(Member member) =>
+        member.Unescaped is { } name ? name : _output.AsSpan(member.Start + 1, member.NameLength);
+
+    private Span<byte> Scratch(int length)
+    {
+        if (_scratch.Length < length) _scratch = GC.AllocateUninitializedArray<byte>(Math.Max(length, 2 * _scratch.Length));
+        return _scratch.AsSpan(0, length);
+    }
+
+    private void Put(char ascii)
+    {
+        if (_length == _output.Length) Array.Resize(ref _output, 2 * _length);
+        _output[_length++] = (byte)ascii;
+    }
+
+    private void Put(scoped ReadOnlySpan<byte> bytes)
+    {
+        if (_length + bytes.Length > _output.Length) Array.Resize(ref _output, 2 * (_length + bytes.Length));
+        bytes.CopyTo(_output.AsSpan(_length));
+        _length += bytes.Length;
+    }
+
+    // A member's range in the output. Its name follows the opening quote there, unless the name needs escapes.
+    private readonly record struct Member(int Start, int End, int NameLength, byte[]? Unescaped);
+}
