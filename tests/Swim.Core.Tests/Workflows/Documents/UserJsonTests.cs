@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
+using Xunit;
 
 namespace Swim.Core.Tests.Workflows.Documents;
 
