@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -140,6 +141,18 @@ internal sealed class SensitiveMask
     private static string TextOf(ref Utf8JsonReader reader) =>
         reader.ValueIsEscaped ? reader.GetString()! : Encoding.UTF8.GetString(reader.ValueSpan);
 
+    // A number keeps its spelling where it is passed on, but is normalized in text, so `10.50` and `10.5` can be copies of each other.
+    // Returns null for any other token, and for a number that is normalized already.
+    private static string? NormalizedNumberOf(ref Utf8JsonReader reader)
+    {
+        if (reader.TokenType != JsonTokenType.Number || !reader.ValueSpan.ContainsAny(".eE"u8)) return null;
+        var text = TextOf(ref reader);
+        var hasExponent = text.AsSpan().ContainsAny('e', 'E');
+        var plain = !hasExponent ? text : reader.TryGetDecimal(out var value) ? value.ToString(CultureInfo.InvariantCulture) : null;
+        if (plain?.Contains('.', StringComparison.Ordinal) == true) plain = plain.TrimEnd('0').TrimEnd('.');
+        return plain == text ? null : plain;
+    }
+
     // Returns the index of the first name that a user chose, or -1 in the parts of a document that define its structure.
     private static int FirstUserNameOf(List<string> names, bool isDocument) =>
         !isDocument ? 0 : names.FindIndex(static name => name is "arguments" or "input") is >= 0 and var index ? index + 1 : -1;
@@ -201,13 +214,13 @@ internal sealed class SensitiveMask
                 var isShown = hiddenDepth < 0 && output is not null;
                 if (isShown && _values.Length > 0)
                 {
-                    if (isScalar && TextOf(ref reader) is var text && HideScalar(text, names, isDocument) is var hidden && hidden != text)
-                        replacement = Quote(hidden);
+                    if (isScalar) replacement = HideToken(ref reader, names, isDocument);
                     else if (token == JsonTokenType.PropertyName) replacement = HideName(names, isDocument, ref hiddenNames);
                 }
                 else if (isScalar && hiddenDepth >= 0 && found is not null && !names.Exists(CopyMembers.Contains))
                 {
                     if (TextOf(ref reader) is { Length: > 0 } value) found.Add(value);
+                    if (NormalizedNumberOf(ref reader) is { } normalized) found.Add(normalized);
                 }
 
                 if (replacement is not null)
@@ -236,6 +249,14 @@ internal sealed class SensitiveMask
         }
 
         return false;
+    }
+
+    // Returns the replacement for a string or number, or null unless it contains a copy.
+    private byte[]? HideToken(ref Utf8JsonReader reader, List<string> names, bool isDocument)
+    {
+        return Hide(TextOf(ref reader)) ?? (NormalizedNumberOf(ref reader) is { } normalized ? Hide(normalized) : null);
+
+        byte[]? Hide(string text) => HideScalar(text, names, isDocument) is var hidden && hidden != text ? Quote(hidden) : null;
     }
 
     // A short value is recognized only as a whole word. A document's own settings aren't copies.

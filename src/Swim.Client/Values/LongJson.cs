@@ -15,7 +15,17 @@ internal static class LongJson
     public static JsonDocument Parse(string json, JsonDocumentOptions options) =>
         json.Length <= RentedLengthMax ? JsonDocument.Parse(json, options) : JsonDocument.Parse(Encoding.UTF8.GetBytes(json), options);
 
-    public static object? Deserialize(string json, JsonTypeInfo contract) => json.Length <= RentedLengthMax
-        ? JsonSerializer.Deserialize(json, contract)
-        : JsonSerializer.Deserialize(Encoding.UTF8.GetBytes(json), contract);
+    public static object? Deserialize(string json, JsonTypeInfo contract)
+    {
+        try
+        {
+            return json.Length <= RentedLengthMax
+                ? JsonSerializer.Deserialize(json, contract)
+                : JsonSerializer.Deserialize(Encoding.UTF8.GetBytes(json), contract);
+        }
+        catch (JsonException) when (WholeNumbers.Respell(Encoding.UTF8.GetBytes(json)) is { } respelled)
+        {
+            return JsonSerializer.Deserialize(respelled, contract);
+        }
+    }
 }

@@ -4,8 +4,8 @@ using System.Text.Json.Nodes;
 namespace Swim.Client.Values;
 
 /// <summary>
-/// Repairs JSON that was written with reference preservation. Nodes sort the members of objects, so a <c>$ref</c> can end up before the
-/// object with its <c>$id</c>, but the deserializer needs the object first.
+/// Repairs JSON that was written with reference preservation. Nodes may sort the members of objects, so a <c>$ref</c> can end up before
+/// the object with its <c>$id</c>, but the deserializer needs the object first.
 /// </summary>
 internal static class ReferenceOrder
 {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -36,7 +37,7 @@ internal sealed class ValueJson
         {
             TypeInfoResolver = appOptions.TypeInfoResolver!.WithAddedModifier(new ReadRules(appOptions).Apply)
                 .WithAddedModifier(LongStringConverter.ClearNumberHandling),
-            // Nodes sort members by name, so the type discriminator may not be the first member.
+            // A node may have sorted the members by name, so the type discriminator may not be the first member.
             AllowOutOfOrderMetadataProperties = true,
             Converters = { new CollectionReaders(), new LongStringConverter() },
         };
@@ -138,8 +139,18 @@ internal sealed class ValueJson
         LongJson.Deserialize(KeepsReferences ? ReferenceOrder.Repair(json, Options.MaxDepth) : json, _reading.GetTypeInfo(type));
 
     /// <inheritdoc cref="Read(string, Type)"/>
-    public object? Read(JsonElement json, Type type) =>
-        KeepsReferences ? Read(json.GetRawText(), type) : json.Deserialize(_reading.GetTypeInfo(type));
+    public object? Read(JsonElement json, Type type)
+    {
+        if (KeepsReferences) return Read(json.GetRawText(), type);
+        try
+        {
+            return json.Deserialize(_reading.GetTypeInfo(type));
+        }
+        catch (JsonException) when (WholeNumbers.Respell(JsonMarshal.GetRawUtf8Value(json)) is { } respelled)
+        {
+            return JsonSerializer.Deserialize(respelled, _reading.GetTypeInfo(type));
+        }
+    }
 
     /// <summary>Returns the contract that describes which members or elements deserialization fills for a type.</summary>
     public JsonTypeInfo ReadingContractOf(Type type)

@@ -65,6 +65,7 @@ internal sealed class CommandRelay(TurnContext turn, CellStore store, NotFoundPo
             return;
         }
 
+        command = SpellingGate.Filter(command, level);
         Send(command, isFromClient: true, mayServeInTurn: true, reply =>
             turn.Outbox.Add(new Answer(commandId, reply) { LocalCommand = _isDeliveringLocal ? command : null }));
     }

@@ -50,7 +50,7 @@ internal sealed record InputCommand(string Namespace, WorkflowId Id, string Task
             static (ref from, command) => command with { MaskedTask = from.ReadText() });
 }
 
-/// <summary>The reply to an <c>InputCommand</c>. All values are canonical JSON, and values that weren't requested are empty.</summary>
+/// <summary>The reply to an <c>InputCommand</c>. All values are JSON, and values that weren't requested are empty.</summary>
 /// <param name="Input">The workflow's input.</param>
 /// <param name="Definition">The workflow's definition.</param>
 /// <param name="Arguments">The attempt's arguments, in which each secret appears only by name.</param>

@@ -27,7 +27,7 @@ internal sealed record ScheduleCommand(string Namespace, string Name, ScheduleAc
     /// <summary>The workflow definition to save, in canonical form.</summary>
     public ReadOnlyMemory<byte> Definition { get; init; }
 
-    /// <summary>The input to save, as canonical JSON. It is empty if there is none.</summary>
+    /// <summary>The input to save, as JSON. It is empty if there is none.</summary>
     public ReadOnlyMemory<byte> Input { get; init; }
 
     /// <summary>For a backfill, the range of occurrences to run.</summary>

@@ -10,7 +10,7 @@ namespace Swim.Core.Contract;
 /// <param name="Id">The workflow, or one of its children.</param>
 /// <param name="Name">The name by which waits refer to the event.</param>
 /// <param name="EventId">Identifies the event. Signals with the same ID are duplicates of one event.</param>
-/// <param name="Payload">The payload, as canonical JSON.</param>
+/// <param name="Payload">The payload, as JSON.</param>
 internal sealed record SignalCommand(string Namespace, WorkflowId Id, string Name, string EventId, ReadOnlyMemory<byte> Payload)
     : WorkflowCommand(Namespace, Id)
 {

@@ -33,6 +33,9 @@ internal sealed record GetCommand(string Namespace, WorkflowId Id, TimeSpan Wait
     /// <summary>True if an occurrence of a schedule waits for the reply. An archived workflow is then loaded ahead of others.</summary>
     internal bool IsUrgent { get; init; }
 
+    /// <summary>True if the caller reads neither the workflow's output nor those of its tasks. An older owner still sends them.</summary>
+    internal bool OmitsOutputs { get; init; }
+
     internal override bool IsRead => true;
 
     internal override TimeSpan ServiceTime => Wait;

@@ -175,7 +175,8 @@ internal sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCor
     /// <summary>Handles a worker's message on the given connection. Replies are <see cref="WorkerOutput"/>s.</summary>
     public void OnWorker(Now now, long connection, WorkerInput input)
     {
-        scheduler.OnWorker(replica.SharedTime(now), connection, ExtremeNumberGate.Filter(input, replica.ClusterLevel), _schedulerOutbox);
+        input = SpellingGate.Filter(ExtremeNumberGate.Filter(input, replica.ClusterLevel), replica.ClusterLevel);
+        scheduler.OnWorker(replica.SharedTime(now), connection, input, _schedulerOutbox);
         AfterScheduler(now);
     }
 

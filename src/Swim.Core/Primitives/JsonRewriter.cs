@@ -45,9 +45,12 @@ internal sealed class JsonRewriter
     /// <summary>Returns the canonical form. If the JSON is invalid or canonical already, returns <paramref name="json"/> itself.</summary>
     public static ReadOnlySpan<byte> Canonical(ReadOnlySpan<byte> json) => CanonicalIfDifferent(json) is { } other ? other : json;
 
-    /// <inheritdoc cref="Canonical(ReadOnlySpan{byte})"/>
-    public static ReadOnlyMemory<byte> ToCanonical(ReadOnlyMemory<byte> json) =>
-        CanonicalIfDifferent(json.Span) is { } other ? other : json;
+    /// <summary>
+    /// Works like <see cref="Canonical"/>, but also returns <paramref name="json"/> itself if the canonical form has more than
+    /// <paramref name="bytesMax"/> bytes. That form can be longer, because it writes out numbers such as <c>1e20</c>.
+    /// </summary>
+    public static ReadOnlyMemory<byte> ToCanonical(ReadOnlyMemory<byte> json, int bytesMax = int.MaxValue) =>
+        CanonicalIfDifferent(json.Span) is { } other && other.Length <= bytesMax ? other : json;
 
     /// <summary>Returns true if two texts are identical, or have the same canonical form.</summary>
     public static bool AreEqual(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>

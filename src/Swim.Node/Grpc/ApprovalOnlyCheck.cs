@@ -13,7 +13,7 @@ internal static class ApprovalOnlyCheck
 {
     /// <summary>Returns the payload to send, in which <c>by</c> is the caller's name.</summary>
     /// <param name="signal">The signal.</param>
-    /// <param name="payload">The signal's payload, as canonical JSON.</param>
+    /// <param name="payload">The signal's payload, as JSON.</param>
     /// <param name="run">The list entry of the signal's run, with details, or null if there is no such run.</param>
     /// <param name="caller">The caller.</param>
     public static string Apply(SignalWorkflowRequest signal, ReadOnlySpan<byte> payload, WorkflowSummary? run, ApiCall caller)

@@ -31,7 +31,6 @@ internal static class ProtoMapping
             SubmittedBy = view.SubmittedBy,
             CancelledBy = view.CancelledBy,
             State = (WorkflowState)view.State,
-            OutputJson = Text(view.Output),
             Layers = view.Layers,
             Paused = view.Facts?.IsPaused == true,
             OutputError = view.Facts?.OutputError ?? "",
@@ -56,6 +55,11 @@ internal static class ProtoMapping
                 index < previousView?.Tasks.Count && ReferenceEquals(view.Tasks[index], previousView.Tasks[index])
                     ? previousMessage!.Tasks[index]
                     : ToProto(view.Tasks[index]));
+
+        // A job's output is its task's result, which is decoded only once.
+        workflow.OutputJson = view.Tasks is [.., var last] && last.Output.Equals(view.Output)
+            ? workflow.Tasks[^1].OutputJson
+            : Text(view.Output);
         return workflow;
     }
 

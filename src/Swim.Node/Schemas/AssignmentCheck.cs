@@ -46,8 +46,8 @@ internal sealed class AssignmentCheck
     {
         if (output is not AssignToWorker { Dispatch: var dispatch } assign || dispatch.ForWorker?.Decide is not null) return null;
         if (!_schemasByTool.ContainsKey(dispatch.Tool) && !_formsByTool.ContainsKey(dispatch.Tool)) return null;
-        if (!CanonicalJson.TryRead(dispatch.Arguments.Span, out var arguments)) return null;
-        if (FindError(dispatch.Tool, arguments) is not { } error) return null;
+        if (!UserJson.TryRead(dispatch.Arguments.Span, out var arguments, out _)) return null;
+        if (FindError(dispatch.Tool, arguments.ToRunInput().Value) is not { } error) return null;
 
         // As in the workers, a job or a step is retried, because another version of its handler may accept the arguments.
         var isRetryable = dispatch.TaskName is JobConventions.TaskId or JobConventions.StepTaskId;

@@ -13,13 +13,17 @@ namespace Swim.Node.Serving;
 /// Validates one decision that a worker sends for a workflow method, and encodes it for storage. A decision is the list of commands, such
 /// as calls and waits, that the method issued before it waited again. The planner later checks the decision against the run's journal.
 /// </summary>
-internal sealed class DecisionAnswerReader(WorkflowCompiler compiler, StepDocumentCompiler documents, OutgoingMessageReader messages)
+internal sealed class DecisionAnswerReader(
+    WorkflowCompiler compiler, StepDocumentCompiler documents, OutgoingMessageReader messages, int clusterLevel)
 {
     public const string Invalid = "INVALID_DECISION";
     public const string TooLarge = "DECISION_TOO_LARGE";
 
     private const string ByReference = "store large values elsewhere, and pass references";
     private const int ErrorBytesMax = 2_048;
+
+    // `SpellingGate` has the reasons.
+    private bool KeepsSpelling => clusterLevel >= ClusterVersion.V7;
 
     /// <summary>Returns the encoded decision, or the failure that blocks the run if the decision is invalid.</summary>
     public async Task<(byte[] Output, TaskFailure? Failure)> ReadAsync(V1.DecisionAnswer answer, CancellationToken cancel)
@@ -103,8 +107,9 @@ internal sealed class DecisionAnswerReader(WorkflowCompiler compiler, StepDocume
     {
         CheckName(message);
         var input = ValueOf(message);
-        var json = Write(input, WorkflowLimits.ArgumentsBytesMax);
-        var document = await documents.AddAsync(message.Document, input, cancel).ConfigureAwait(false);
+        // A continuation's state argument is a patch to the canonical form of the other arguments.
+        var json = Write(input, WorkflowLimits.ArgumentsBytesMax, isCanonical: message.Kind == Kind.Continue);
+        var document = await documents.AddAsync(message.Document, input.ToRunInput(), cancel).ConfigureAwait(false);
         command = command with { Name = message.Name, Json = json, Document = document };
         return message.Kind == Kind.Continue
             ? command with { MinVersion = Math.Max(0, message.Needs), FollowsChain = true }
@@ -127,7 +132,7 @@ internal sealed class DecisionAnswerReader(WorkflowCompiler compiler, StepDocume
             Json = Write(value, outgoing.HasSignal ? SignalCommand.PayloadBytesMax : WorkflowLimits.ArgumentsBytesMax),
             DeadlineMs = message.DeadlineUnixMs,
             RequestStep = message.RequestStep,
-            Outgoing = outgoing,
+            Outgoing = KeepsSpelling ? outgoing : outgoing with { Input = JsonRewriter.ToCanonical(outgoing.Input) },
         };
     }
 
@@ -153,12 +158,11 @@ internal sealed class DecisionAnswerReader(WorkflowCompiler compiler, StepDocume
         };
     }
 
-    private static RunInput ValueOf(V1.DecisionCommand message) =>
-        WorkflowCompiler.ReadInput(message.Json.Length == 0 ? "null" : message.Json, "json");
+    private static UserJson ValueOf(V1.DecisionCommand message) => JsonField.ReadValue(message.Json, "json");
 
-    private static byte[] Write(RunInput value, int bytesMax)
+    private ReadOnlyMemory<byte> Write(UserJson value, int bytesMax, bool isCanonical = false)
     {
-        var json = CanonicalJson.Write(value.Value);
+        var json = KeepsSpelling && !isCanonical ? value.Bytes : JsonRewriter.ToCanonical(value.Bytes);
         return json.Length <= bytesMax ? json : throw Exceeds($"It has {json.Length} bytes, and {bytesMax} are allowed: {ByReference}.");
     }
 

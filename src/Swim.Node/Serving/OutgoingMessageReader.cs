@@ -14,7 +14,7 @@ namespace Swim.Node.Serving;
 internal sealed class OutgoingMessageReader(WorkflowCompiler compiler, Func<ParsedDocument, ParsedDocument> admit)
 {
     /// <summary>Returns the message of a command whose JSON is <paramref name="value"/>. The memory for parsing must be reserved.</summary>
-    public async ValueTask<OutgoingMessage> ReadAsync(V1.DecisionCommand command, RunInput value, CancellationToken cancel)
+    public async ValueTask<OutgoingMessage> ReadAsync(V1.DecisionCommand command, UserJson value, CancellationToken cancel)
     {
         var send = command.Send ?? throw ApiErrors.Invalid("Its field 'send' is missing.");
         Validate(send, command.DeadlineUnixMs);
@@ -29,8 +29,8 @@ internal sealed class OutgoingMessageReader(WorkflowCompiler compiler, Func<Pars
         RequestText.Check("idempotency_key", start.IdempotencyKey);
         if (message.HasSignal && start.IdempotencyKey != send.Key)
             throw ApiErrors.Invalid("The recipient's key must be the idempotency key of the workflow to start.");
-        var input = message.HasSignal ? WorkflowCompiler.ReadInput(start.InputJson) : value;
-        var compiled = await compiler.CompileForMethodAsync(start, input, admit, cancel).ConfigureAwait(false);
+        var input = message.HasSignal ? JsonField.Read(start.InputJson, "input_json") : value;
+        var compiled = await compiler.CompileForMethodAsync(start, input.ToRunInput(), admit, cancel).ConfigureAwait(false);
 
         // The planner derives the call ID from the journal, and the new workflow inherits the failure handler.
         (start.CallId, start.FailureHandler) = ("", "");
@@ -41,7 +41,7 @@ internal sealed class OutgoingMessageReader(WorkflowCompiler compiler, Func<Pars
         {
             Key = start.IdempotencyKey,
             Definition = compiled.Definition,
-            Input = message.HasSignal ? compiled.Input : default,
+            Input = message.HasSignal ? input.Bytes : default,
             Options = options,
             Aliases = JobMapping.AliasesOf(start.Aliases),
         };

@@ -41,7 +41,7 @@ internal sealed class WorkerDecisionHandler(IApiNode node, ApiCall? worker)
     {
         var level = 0;
         var steps = new StepDocumentCompiler(_compiler, Admit, answer.Documents);
-        var reader = new DecisionAnswerReader(_compiler, steps, new OutgoingMessageReader(_compiler, Admit));
+        var reader = new DecisionAnswerReader(_compiler, steps, new OutgoingMessageReader(_compiler, Admit), node.ClusterLevel);
         var (output, failure) = await reader.ReadAsync(answer, cancel).ConfigureAwait(false);
         failure ??= AuthorizeMessages(token, answer) ?? _returnedWorkflows.CheckLevel(level, isRetryable: false);
         return failure is null

@@ -4,19 +4,19 @@ using Swim.Client.Workflows;
 
 namespace Swim.Application.Tests.Workflows;
 
-/// <summary>Numbers keep all significant digits on every path. A decimal keeps its trailing zeros if it is written as a string.</summary>
+/// <summary>Numbers keep all their digits on every path, including the trailing zeros of a decimal.</summary>
 public sealed class ExactNumberTests
 {
     private static readonly SwimEvent<Amounts> Deposit = new("deposit");
     private static readonly SwimRequest<Amounts, Amounts> Quote = new("quote");
 
     [Theory]
-    [InlineData("1.50", "1.5", 9_007_199_254_740_993)]
-    [InlineData("79228162514264337593543950335", "79228162514264337593543950335", long.MaxValue)]
-    [InlineData("-7.9228162514264337593543950335", "-7.9228162514264337593543950335", long.MinValue)]
-    [InlineData("0.0000000000000000000000000001", "0.0000000000000000000000000001", -9_007_199_254_740_993)]
-    [InlineData("10000000000000000000000000000", "10000000000000000000000000000", 1_000_000_000_000_000_000)]
-    public async Task Jobs_flows_steps_signals_and_requests_keep_every_digit(string written, string received, long count)
+    [InlineData("1.50", 9_007_199_254_740_993)]
+    [InlineData("79228162514264337593543950335", long.MaxValue)]
+    [InlineData("-7.9228162514264337593543950335", long.MinValue)]
+    [InlineData("0.0000000000000000000000000001", -9_007_199_254_740_993)]
+    [InlineData("10000000000000000000000000000", 1_000_000_000_000_000_000)]
+    public async Task Jobs_flows_steps_signals_and_requests_keep_every_digit(string written, long count)
     {
         await using var cluster = new SwimTestCluster(static swim => swim.AddTasks<Till>().AddWorkflows<Ledger>());
         var amount = decimal.Parse(written, CultureInfo.InvariantCulture);
@@ -32,7 +32,7 @@ public sealed class ExactNumberTests
 
         Assert.All(
             [await job.ResultAsync(), flowResult, reply, deposited],
-            result => Assert.Equal((received, written, count), (TextOf(result.Plain), TextOf(result.Scaled), result.Count)));
+            result => Assert.Equal((written, written, count), (TextOf(result.Plain), TextOf(result.Scaled), result.Count)));
     }
 
     private static string TextOf(decimal amount) => amount.ToString(CultureInfo.InvariantCulture);

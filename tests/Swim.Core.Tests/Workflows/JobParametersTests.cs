@@ -12,6 +12,7 @@ public sealed class JobParametersTests
     [InlineData("""{"line_1":[1,{"to":2}],"to":"$INPUT"}""", """{"line_1":[1,{"to":2}],"to":"$INPUT"}""")]
     [InlineData("""{"line_1":1.5,"swim-due":"5ms","to":null}""", """{"line_1":1.5,"to":null}""")]
     [InlineData("""{"a":{"to":1},"line_1":"\"é","to":7,"z":[]}""", """{"line_1":"\"é","to":7}""")]
+    [InlineData("""{"to":1.50,"swim-due":"5ms","line_1":{"b":1,"a":2}}""", """{"to":1.50,"line_1":{"b":1,"a":2}}""")]
     [InlineData("""{"to":1}""", null)]
     [InlineData("""{"line_1":1,"to":""", null)]
     [InlineData("""{"line_1":1,"to":2}x""", null)]

@@ -73,7 +73,7 @@ internal static class StateArgument
             inputs.All.ToList().FindIndex(input => inputs.NamesOf(input, json).Contains(name, StringComparer.OrdinalIgnoreCase));
     }
 
-    /// <summary>Returns arguments as a node passes them on, which is with the members of each object sorted by name.</summary>
+    /// <summary>Returns arguments as a node passes them to the next run, with the members of each object sorted by name.</summary>
     public static JsonElement AsStored(byte[] arguments)
     {
         using var document = JsonDocument.Parse(arguments, AnyDepth);

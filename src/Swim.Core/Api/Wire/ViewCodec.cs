@@ -89,7 +89,11 @@ internal static class ViewCodec
         .Then(
             static get => get.IsUrgent,
             static (ref to, get) => to.Write(get.IsUrgent),
-            static (ref from, get) => get with { IsUrgent = from.ReadBoolean() });
+            static (ref from, get) => get with { IsUrgent = from.ReadBoolean() })
+        .Then(
+            static get => get.OmitsOutputs,
+            static (ref to, get) => to.Write(get.OmitsOutputs),
+            static (ref from, get) => get with { OmitsOutputs = from.ReadBoolean() });
 
     private static WireForm<Shown> ShownForm(bool isDelta) => new WireForm<Shown>(
         14,

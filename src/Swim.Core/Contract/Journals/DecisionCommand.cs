@@ -113,7 +113,7 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
     /// </summary>
     public bool CleansUpInBackground { get; init; }
 
-    /// <summary>The input, status, reply or result, as canonical JSON.</summary>
+    /// <summary>The input, status, reply or result, as JSON.</summary>
     public ReadOnlyMemory<byte> Json { get; init; }
 
     /// <summary>The deadline of a wait or a request in Unix milliseconds, or 0 for none.</summary>

@@ -40,7 +40,7 @@ internal sealed record DecisionInput(InputKind Kind, int Step = 0)
             static (ref to, input) => to.Write(input.AtMs),
             static (ref from, input) => input with { AtMs = from.ReadCount() });
 
-    /// <summary>The arguments, result or signal payload, as canonical JSON.</summary>
+    /// <summary>The arguments, result or signal payload, as JSON.</summary>
     public ReadOnlyMemory<byte> Json { get; init; }
 
     /// <summary>The error code of a failed call, or the reason why the run is asked to stop.</summary>

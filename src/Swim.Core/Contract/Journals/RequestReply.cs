@@ -4,7 +4,7 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Contract;
 
 /// <summary>
-/// A workflow method's reply to a request, which is a signal whose sender waits for a reply. It has either a value in canonical JSON, or an
+/// A workflow method's reply to a request, which is a signal whose sender waits for a reply. It has either a value in JSON, or an
 /// error code and a message.
 /// </summary>
 internal sealed record RequestReply(ReadOnlyMemory<byte> Json, string Code, string Message)

@@ -36,6 +36,8 @@ internal sealed class AttemptCommitter(
             ended = ended with { Outcome = AsFailure(ended.Outcome, UnexpectedDecision) };
         if (task is { AtMostOnce: true, IsReplayed: false } && IsHandBack(ended))
             ended = ended with { Outcome = ended.Outcome with { Kind = AttemptOutcomeKind.Failed, Failure = HandBackAsSnooze } };
+        if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded && FlowValueResolver.ComparesResultsOf(definition))
+            ended = ended with { Outcome = ended.Outcome with { Output = CanonicalOutput.Of(ended.Outcome.Output) } };
 
         // The outcome is recorded for compensation first, because even an outdated attempt may have had an effect.
         if (!flow.Rollbacks.Effects.TryRecordOutcome(cells, ended)) return false;

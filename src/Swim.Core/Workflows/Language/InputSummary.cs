@@ -19,7 +19,7 @@ internal static class InputSummary
     private const string InternalPrefix = "swim-";
 
     /// <summary>
-    /// Summarizes canonical JSON, which may be truncated. Returns an empty string for a JSON null, and for a malformed object.
+    /// Summarizes stored JSON, which may be truncated. Returns an empty string for a JSON null, and for a malformed object.
     /// </summary>
     public static string Of(ReadOnlySpan<byte> json)
     {

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -6,24 +5,23 @@ namespace Swim.Core.Workflows;
 
 /// <summary>
 /// A fast path for building a handler's arguments. In every job and step that a client writes, each argument just refers to the input's
-/// member of the same name. The stored input is canonical JSON, so its bytes can then serve as the arguments, without resolving any
-/// reference.
+/// member of the same name. The stored input's bytes can then serve as the arguments, without resolving any reference.
 /// </summary>
 internal sealed class JobParameters
 {
     private static readonly JsonReaderOptions Options = new() { MaxDepth = DocumentLimits.DepthMax };
 
-    // The arguments' names in canonical order, or null if any argument isn't such a reference.
-    private readonly byte[][]? _names;
+    // The arguments' names, or null if any argument isn't such a reference.
+    private readonly HashSet<string>? _names;
 
     public JobParameters(TaskDefinition task)
     {
         if (task.Need.IsForWorker && task.Arguments.All(static argument => RefersToMember(argument.Value, argument.Key)))
-            _names = [.. task.Arguments.Select(static argument => argument.Key).Order(Utf8Order.Instance).Select(Encoding.UTF8.GetBytes)];
+            _names = task.Arguments.Select(static argument => argument.Key).ToHashSet(StringComparer.Ordinal);
     }
 
     /// <summary>True if the fast path applies to the task, because each of its arguments is the input's member of the same name.</summary>
-    public bool AreInputMembers => _names is { Length: > 0 };
+    public bool AreInputMembers => _names is { Count: > 0 };
 
     /// <summary>
     /// Returns the input without the members that aren't arguments, such as a due time. Returns null if the input is too large, malformed
@@ -35,7 +33,7 @@ internal sealed class JobParameters
         try
         {
             if (CopyArguments(input.Span, destination: null) is not { } members) return null;
-            if (members == _names!.Length) return input;
+            if (members == _names!.Count) return input;
             var arguments = CanonicalBuffer.Rent();
             arguments.Open('{');
             CopyArguments(input.Span, arguments);
@@ -69,7 +67,7 @@ internal sealed class JobParameters
         for (; reader.Read() && reader.TokenType == JsonTokenType.PropertyName; members++)
         {
             var start = (int)reader.TokenStartIndex;
-            var isArgument = found < _names!.Length && reader.ValueTextEquals(_names[found]);
+            var isArgument = _names!.Contains(reader.GetString()!);
             reader.Skip();
             if (!isArgument) continue;
             found++;
@@ -77,6 +75,6 @@ internal sealed class JobParameters
             destination?.Raw(input[start..(int)reader.BytesConsumed]);
         }
 
-        return found == _names!.Length && !reader.Read() ? members : null;
+        return found == _names!.Count && !reader.Read() ? members : null;
     }
 }

@@ -19,7 +19,7 @@ internal static class SearchableValues
     private const char Separator = '\0';
 
     /// <summary>
-    /// Returns the values without JSON escapes, and each header as <c>name: value</c>. The input is canonical JSON that may be truncated,
+    /// Returns the values without JSON escapes, and each header as <c>name: value</c>. The input is stored JSON that may be truncated,
     /// and its sensitive values must already be masked.
     /// </summary>
     public static string Of(ReadOnlySpan<byte> input, ReadOnlySpan<byte> headers, string summary)

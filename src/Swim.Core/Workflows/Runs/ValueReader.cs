@@ -45,9 +45,9 @@ internal sealed class ValueReader
     /// <summary>
     /// Returns a copy of the value to insert into arguments. Null means either JSON null, or that <see cref="Failure"/> was set.
     /// </summary>
-    public JsonNode? Copy(WorkflowCells cells, DocumentNode value)
+    public JsonNode? Copy(WorkflowCells cells, DocumentNode value, bool keepsSpelling)
     {
-        if (CanonicalJson.WriteWithin(value, WorkflowLimits.ArgumentsBytesMax) is not { } json)
+        if (CanonicalJson.WriteWithin(value, WorkflowLimits.ArgumentsBytesMax, keepsSpelling) is not { } json)
         {
             cells.OwningBucket!.Budget.Spend(WorkflowLimits.ArgumentsBytesMax);
             Failure ??= ArgumentResolver.TooManyBytes;
@@ -55,7 +55,9 @@ internal sealed class ValueReader
         }
 
         if (!TryCharge(cells, JsonSize.InMemory(json))) return null;
-        return value.Kind is DocumentKind.List or DocumentKind.Map ? JsonNode.Parse(json, documentOptions: AnyDepth) : value.ToJsonNode();
+        return value.Kind is DocumentKind.List or DocumentKind.Map or DocumentKind.Number
+            ? JsonNode.Parse(json, documentOptions: AnyDepth)
+            : value.ToJsonNode();
     }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.State;
@@ -25,13 +26,14 @@ internal static class WorkflowViews
     private const int TruncatedLength = 80;
 
     /// <summary>Builds the view of a workflow, or of a range of its tasks. The workflow's definition must have arrived.</summary>
-    public static WorkflowView Of(WorkflowCells cells, RunState run, AckLevel durable, int from = 0, int count = int.MaxValue)
+    public static WorkflowView Of(
+        WorkflowCells cells, RunState run, AckLevel durable, int from = 0, int count = int.MaxValue, bool omitsOutputs = false)
     {
-        var remaining = ViewBudget.Full;
+        var remaining = omitsOutputs ? ViewBudget.Full with { Outputs = 0 } : ViewBudget.Full;
         var tasks = new List<TaskView>(Math.Min(count, run.Definition.Tasks.Count));
         for (var at = from; at < run.Definition.Tasks.Count && tasks.Count < count; at++)
             tasks.Add(TaskOf(cells, run, run.Definition.Tasks[at], ref remaining));
-        return Of(cells, run, durable, tasks);
+        return Of(cells, run, durable, tasks, omitsOutputs);
     }
 
     /// <summary>
@@ -57,12 +59,13 @@ internal static class WorkflowViews
         cache.Set(task.Index, view, (ViewBudget.Full - remaining) with { Outputs = view.OutputBytes });
     }
 
-    private static WorkflowView Of(WorkflowCells cells, RunState run, AckLevel durable, List<TaskView> tasks)
+    private static WorkflowView Of(WorkflowCells cells, RunState run, AckLevel durable, List<TaskView> tasks, bool omitsOutput = false)
     {
         var definition = run.Definition;
         var outcome = run.Outcome;
         var finishedMs = outcome.IsTerminal() ? DerivedRun.Of(cells).Summary!.FinishedMs : 0;
-        var (output, facts) = (OutputOf(cells, run, out var failure), RunSummary.FactsOf(cells, run));
+        var (output, failure) = omitsOutput ? default : OutputOf(cells, run, tasks);
+        var facts = RunSummary.FactsOf(cells, run);
         if (failure is not null && failure != FlowCodes.NotHereYet && outcome == WorkflowState.Succeeded)
             facts = (facts ?? new([], false, null)) with { OutputError = $"{failure.Code}: {failure.Message}" };
         if (facts?.Rollback is { } counts) facts = facts with { Rollback = RollbackViews.WithEffects(counts, cells, run) };
@@ -94,13 +97,14 @@ internal static class WorkflowViews
 
     /// <summary>
     /// Returns the single task or the page of tasks that a command requests, without rendering the others. Returns null if the command
-    /// requests all tasks.
+    /// requests all tasks with their outputs.
     /// </summary>
     public static Reply? PartOf(WorkflowCells cells, RunState run, AckLevel durable, GetCommand get)
     {
         if (get.Task.Length > 0) return OfTask(cells, run, durable, get.Task);
-        if (get.Page is not var (from, count) || (from == 0 && count >= run.Definition.Tasks.Count)) return null;
-        return new Shown(Of(cells, run, durable, from, count)) { Page = (from, run.Definition.Tasks.Count) };
+        if (get.Page is not var (from, count) || (from == 0 && count >= run.Definition.Tasks.Count))
+            return get.OmitsOutputs ? new Shown(Of(cells, run, durable, omitsOutputs: true)) : null;
+        return new Shown(Of(cells, run, durable, from, count, get.OmitsOutputs)) { Page = (from, run.Definition.Tasks.Count) };
     }
 
     /// <summary>Builds the view of one task within the budget <paramref name="remaining"/>, and subtracts the space that it uses.</summary>
@@ -162,23 +166,36 @@ internal static class WorkflowViews
 
     // If the output refers to a task without a result, it stays empty, and the task's error explains why. The output is cached, because it
     // can be expensive to compute and every waiting client receives it.
-    private static ReadOnlyMemory<byte> OutputOf(WorkflowCells cells, RunState run, out TaskFailure? failure)
+    private static (ReadOnlyMemory<byte> Json, TaskFailure? Failure) OutputOf(WorkflowCells cells, RunState run, List<TaskView> tasks)
     {
-        failure = null;
         var definition = run.Definition;
         if (!definition.HasOutput || !run.Outcome.IsTerminal() || definition.Template is not null) return default;
-        if (run.Output?.Version != cells.OwningBucket!.Version)
+        if (ResultAsOutput(cells, run, tasks) is { } result) return (result, null);
+        if (run.Output is not { } cached || (cached.Version != cells.OwningBucket!.Version && MayHaveChanged(cells, cached)))
         {
-            var values = new FlowValueResolver { NeedsSuccess = true };
+            var values = new FlowValueResolver { NeedsSuccess = true, KeepsSpelling = true };
             var value = values.Resolve(definition.Output, new ValueScope(cells, 0));
-            run.Output = (cells.OwningBucket.Version, values.Failure is null
-                ? CanonicalJson.Write(value)
+            run.Output = cached = (cells.OwningBucket!.Version, values.Failure is null
+                ? CanonicalJson.Write(value, keepsSpelling: true)
                 : default, ToOutputFailure(values.Failure));
         }
 
-        failure = run.Output.Value.Failure;
-        return run.Output.Value.Json;
+        return (cached.Json, cached.Failure);
     }
+
+    // An output that is just one task's result, as that of every job is, needs no parsing. It shares the bytes of the task's view.
+    private static ReadOnlyMemory<byte>? ResultAsOutput(WorkflowCells cells, RunState run, List<TaskView> tasks)
+    {
+        if (run.Definition.Output is not JsonValue output || !output.TryGetValue(out string? text)) return null;
+        if (ValueTemplate.Parse(text, out _)?.Whole is not { IsInput: false, Steps.Count: 0, Task: { } id }) return null;
+        if (run.Definition.Find(id) is not { } task || run.Rules[task.Index] != FlowOutcome.Succeeded) return null;
+        if (cells.WinnerOf(task.Index) is not { } winner || RunPayloads.Result(winner).RefersToChild) return null;
+        return tasks.Find(view => view.Id == id) is { Output.IsEmpty: false } shown ? shown.Output : cells.ResultOf(task.Index);
+    }
+
+    // A value depends only on the workflow's own tree. A failure can also mean that a part of the tree is still missing.
+    private static bool MayHaveChanged(WorkflowCells cells, (long Version, ReadOnlyMemory<byte> Json, TaskFailure? Failure) cached) =>
+        cached.Failure is not null || cells.Root is not { } root || root.Tree().Any(member => member.Version > cached.Version);
 
     // The standard message is about a task's arguments, so it is reworded for the workflow's output.
     private static TaskFailure? ToOutputFailure(TaskFailure? failure) => failure != ArgumentResolver.TooManyBytes ? failure : failure with

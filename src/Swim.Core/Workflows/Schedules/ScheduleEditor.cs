@@ -150,8 +150,10 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
             ? old.Stored.Timing with { Zone = command.Timing.Zone }
             : old.Stored.Timing;
 
-    private bool IsSame(ScheduleState old) => (TimingOf(old), old.Stored.Definition.Fingerprint, old.Stored.Input.Fingerprint)
-        == (command.Timing, Blob.FingerprintOf(command.Definition.Span), Blob.FingerprintOf(command.Input.Span))
+    private bool IsSame(ScheduleState old) =>
+        (TimingOf(old), old.Stored.Definition.Fingerprint) == (command.Timing, Blob.FingerprintOf(command.Definition.Span))
+        && (old.Stored.Input.Fingerprint == Blob.FingerprintOf(command.Input.Span)
+            || (old.Cells.BytesOf(old.Stored.Input) is { } input && JsonRewriter.AreEqual(input.Span, command.Input.Span)))
         && BytesOf(old.Stored.Options).AsSpan().SequenceEqual(BytesOf(command.Options));
 
     private static byte[] BytesOf(SubmissionOptions? options) =>

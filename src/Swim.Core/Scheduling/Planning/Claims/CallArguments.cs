@@ -56,8 +56,9 @@ internal readonly record struct CallArguments(ReadOnlyMemory<byte> Json, TaskFai
     private static CallArguments Of(ValueScope scope, string mark = "")
     {
         if (FromInput(scope) is { } stored) return new(stored, null, mark);
-        var values = new FlowValueResolver { SecretMark = mark };
-        var json = CanonicalJson.Write(values.ResolveArguments(scope));
+        var isForWorker = scope.Cells.Definition!.Tasks[scope.Task!.Value].Need.IsForWorker;
+        var values = new FlowValueResolver { SecretMark = mark, KeepsSpelling = isForWorker };
+        var json = CanonicalJson.Write(values.ResolveArguments(scope), values.KeepsSpelling);
 
         // A safe mark can be chosen only once the content is known, so arguments with secrets are resolved twice.
         return values is { HasSecrets: true, Failure: null, SecretMark: "" } ? Of(scope, MarkFor(json)) : new(json, values.Failure, mark);

@@ -52,7 +52,7 @@ internal sealed class ChildStarter(CellStore store, RunWriter writes, ReplanQueu
     }
 
     private static DocumentError? FindJsonError(ChildInput input) =>
-        input.Json.Length == 0 || JsonDocumentReader.Read(input.Json).TryGet(out _, out var error) ? null : error;
+        input.Json.Length == 0 || UserJson.TryRead(input.Json, out _, out var error) ? null : error;
 
     // Applies the parent's settings to a child's body. A workflow that a handler has returned may need a higher language level than its
     // parent.

@@ -5,7 +5,7 @@ using Swim.Core.Primitives;
 namespace Swim.Core.State;
 
 /// <summary>
-/// The payload of an event cell, which stores a signal that was sent to a workflow. <paramref name="Payload"/> is canonical JSON, and
+/// The payload of an event cell, which stores a signal that was sent to a workflow. <paramref name="Payload"/> is JSON, and
 /// <paramref name="By"/> is the sender.
 /// </summary>
 internal sealed record EventValue(string Name, string Id, byte[] Payload, string By)

@@ -11,7 +11,7 @@ namespace Swim.Core.State;
 /// <param name="Attempt">The attempt's number within the generation, starting at 1.</param>
 /// <param name="Executor">The node that ran the attempt.</param>
 /// <param name="Token">The attempt's fencing token, which is the timestamp of its claim.</param>
-/// <param name="Output">The output, as canonical JSON.</param>
+/// <param name="Output">The output, as JSON.</param>
 internal sealed record ResultValue(int Generation, int Attempt, NodeId Executor, ulong Token, Blob Output)
 {
     /// <summary>The maximum number of results that are kept for one task. The results that rank best in a merge stay.</summary>

@@ -1,22 +1,26 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Workflows;
 
 /// <summary>
-/// Writes canonical JSON, the form that Swim stores and hashes. It has no white space, names are sorted by their UTF-8 bytes, strings have
-/// minimal escapes, and numbers are formatted by <see cref="JsonNumber.TextOf"/>. It resembles RFC 8785, except that numbers keep all their
-/// digits instead of being rounded to a double.
+/// Writes canonical JSON, the form that Swim hashes and compares. It has no white space, names are sorted by their UTF-8 bytes, strings
+/// have minimal escapes, and numbers are formatted by <see cref="JsonNumber.TextOf"/>. It resembles RFC 8785, except that numbers keep all
+/// their digits instead of being rounded to a double. With <c>keepsSpelling</c>, a method writes the form of <see cref="UserJson"/>.
 /// <para>Equal values produce equal bytes, with one exception. A number with more than 21 digits before the decimal point, or more than 6
 /// zeros after it, keeps its original choice of whether to use an exponent. <see cref="HashedJson"/> makes those numbers equal too.</para>
 /// </summary>
 internal static class CanonicalJson
 {
     /// <summary>Returns the canonical bytes of <paramref name="value"/>. A null reference is written as JSON null.</summary>
-    public static byte[] Write(JsonNode? value)
+    public static byte[] Write(JsonNode? value) => Write(value, keepsSpelling: false);
+
+    /// <summary>Returns the bytes of <paramref name="value"/>, in which members may keep their order and numbers their spelling.</summary>
+    public static byte[] Write(JsonNode? value, bool keepsSpelling)
     {
         var buffer = CanonicalBuffer.Rent();
-        Write(buffer, value);
+        Write(buffer, value, keepsSpelling);
         return buffer.Finish();
     }
 
@@ -24,10 +28,10 @@ internal static class CanonicalJson
     public static byte[] Write(DocumentNode value) => WriteWithin(value, int.MaxValue)!;
 
     /// <summary>Returns the canonical bytes of a value, or null as soon as they exceed <paramref name="bytesMax"/>.</summary>
-    internal static byte[]? WriteWithin(DocumentNode value, int bytesMax)
+    internal static byte[]? WriteWithin(DocumentNode value, int bytesMax, bool keepsSpelling = false)
     {
         var buffer = CanonicalBuffer.Rent();
-        return TryWrite(buffer, value, bytesMax) ? buffer.Finish() : null;
+        return TryWrite(buffer, value, bytesMax, keepsSpelling) ? buffer.Finish() : null;
     }
 
     /// <summary>Returns the canonical form of <paramref name="value"/> as a string.</summary>
@@ -44,18 +48,18 @@ internal static class CanonicalJson
         return true;
     }
 
-    internal static void Write(CanonicalBuffer buffer, JsonNode? value)
+    internal static void Write(CanonicalBuffer buffer, JsonNode? value, bool keepsSpelling = false)
     {
         switch (value)
         {
             case JsonObject members:
                 buffer.Open('{');
-                var sorted = members.ToArray();
-                Array.Sort(sorted, static (left, right) => Utf8Order.Instance.Compare(left.Key, right.Key));
-                foreach (var (name, member) in sorted)
+                var ordered = members.ToArray();
+                if (!keepsSpelling) Array.Sort(ordered, static (left, right) => Utf8Order.Instance.Compare(left.Key, right.Key));
+                foreach (var (name, member) in ordered)
                 {
                     buffer.Name(name);
-                    Write(buffer, member);
+                    Write(buffer, member, keepsSpelling);
                 }
                 buffer.Close('}');
                 break;
@@ -64,9 +68,12 @@ internal static class CanonicalJson
                 foreach (var item in items)
                 {
                     buffer.Item();
-                    Write(buffer, item);
+                    Write(buffer, item, keepsSpelling);
                 }
                 buffer.Close(']');
+                break;
+            case JsonValue number when keepsSpelling && number.GetValueKind() == JsonValueKind.Number:
+                buffer.Raw(number.ToJsonString());
                 break;
             default:
                 buffer.Scalar(value);
@@ -74,17 +81,17 @@ internal static class CanonicalJson
         }
     }
 
-    private static bool TryWrite(CanonicalBuffer buffer, DocumentNode value, int bytesMax)
+    private static bool TryWrite(CanonicalBuffer buffer, DocumentNode value, int bytesMax, bool keepsSpelling)
     {
         if (value.Kind == DocumentKind.Text && value.Written.Length > bytesMax - buffer.Length) return false;
         switch (value.Kind)
         {
             case DocumentKind.Map:
                 buffer.Open('{');
-                foreach (var member in Sorted(value.Members))
+                foreach (var member in keepsSpelling ? value.Members : Sorted(value.Members))
                 {
                     buffer.Name(member.Name);
-                    if (!TryWrite(buffer, member.Value, bytesMax)) return false;
+                    if (!TryWrite(buffer, member.Value, bytesMax, keepsSpelling)) return false;
                 }
                 buffer.Close('}');
                 break;
@@ -93,12 +100,12 @@ internal static class CanonicalJson
                 foreach (var item in value.Items)
                 {
                     buffer.Item();
-                    if (!TryWrite(buffer, item, bytesMax)) return false;
+                    if (!TryWrite(buffer, item, bytesMax, keepsSpelling)) return false;
                 }
                 buffer.Close(']');
                 break;
             case DocumentKind.Text: buffer.Text(value.Value); break;
-            case DocumentKind.Number: buffer.Raw(value.Value); break;
+            case DocumentKind.Number: buffer.Raw(keepsSpelling ? value.Written : value.Value); break;
             case DocumentKind.Boolean: buffer.Raw(value.IsTrue ? "true" : "false"); break;
             default: buffer.Raw("null"); break;
         }

@@ -26,7 +26,7 @@ internal readonly struct UserJson
     /// <summary>True unless this is the default value.</summary>
     public bool IsGiven => _bytes is not null;
 
-    /// <summary>Validates JSON without building a tree. It accepts and reports exactly what <see cref="JsonDocumentReader"/> does.</summary>
+    /// <summary>Validates JSON without a tree. It accepts and reports exactly what <see cref="JsonDocumentReader"/> does.</summary>
     public static bool TryRead(ReadOnlySpan<byte> utf8, out UserJson json, [NotNullWhen(false)] out DocumentError? error)
     {
         var bytes = utf8.Length > DocumentLimits.JsonBytesMax ? null : JsonRewriter.Compact(utf8.StartsWith("\uFEFF"u8) ? utf8[3..] : utf8);
@@ -46,7 +46,7 @@ internal readonly struct UserJson
         return TryRead(fits ? utf8[..length] : Encoding.UTF8.GetBytes(text), out json, out error);
     }
 
-    /// <summary>Returns the data as the input against which a document is validated. Its nodes are created only when they are read.</summary>
+    /// <summary>Returns the data as the input against which a document is validated. Its nodes are created on demand.</summary>
     public RunInput ToRunInput() => new(IsGiven, IsGiven ? JsonNode.Parse(Bytes) : null);
 
     /// <summary>

@@ -89,7 +89,7 @@ internal sealed class ChildEvaluator(WorkflowCells child)
     private ControlOutcome FromElement(int element) => FromJson(CanonicalJson.Write(_values.Element(child, element)));
 
     private ControlOutcome FromJson(byte[] json) =>
-        _values.Failure is not null || (json.Length <= WorkflowLimits.ResultBytesMax && JsonDocumentReader.Read(json).Root is not null)
+        _values.Failure is not null || (json.Length <= WorkflowLimits.ResultBytesMax && UserJson.TryRead(json, out _, out _))
             ? new ControlOutcome(json, _values.Failure)
             : ControlOutcome.Failed(
                 ToolFailureCode.ResultTooLarge, $"The output exceeds {WorkflowLimits.ResultBytesMax} bytes or nests too deep.");

@@ -28,6 +28,12 @@ internal sealed partial class FlowValueResolver
     /// <summary>If true, a reference to a failed or cancelled task is an error. Otherwise such a reference resolves to null.</summary>
     public bool NeedsSuccess { get; init; }
 
+    /// <summary>
+    /// If true, a value keeps the order of its members and the spelling of its numbers, because it is only passed on. Otherwise it is
+    /// canonical, as it must be in anything that is compared, hashed or converted.
+    /// </summary>
+    public bool KeepsSpelling { get; init; }
+
     public JsonNode? Resolve(JsonNode? value, ValueScope scope)
     {
         var resolved = ArgumentResolver.Resolve(value, SourceOf(scope), out var failure, scope.Cells.OwningBucket!.Budget.Spend);
@@ -72,7 +78,7 @@ internal sealed partial class FlowValueResolver
 
     private ValueSource SourceOf(ValueScope scope) => (reference, out failure) =>
     {
-        var value = _reader.Copy(scope.Cells, ValueOf(reference, scope));
+        var value = _reader.Copy(scope.Cells, ValueOf(reference, scope), KeepsSpelling);
         failure = Failure ??= _reader.Failure;
         return value;
     };

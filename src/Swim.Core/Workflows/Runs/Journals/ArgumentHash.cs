@@ -13,6 +13,8 @@ internal static class ArgumentHash
     {
         try
         {
+            // The order of a dictionary can differ between processes, and must not change the key.
+            input = JsonRewriter.Canonical(input);
             return input is [(byte)'{', ..] ? OfMembers(input, seed) : StableHash.Of(input, seed);
         }
         catch (JsonException)

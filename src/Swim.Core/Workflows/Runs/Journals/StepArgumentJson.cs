@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Swim.Core.Workflows;
 
 /// <summary>
-/// Extracts the arguments to display from the canonical JSON input of a workflow method's call. It removes the <c>swim-extra</c> member,
+/// Extracts the arguments to display from the JSON input of a workflow method's call. It removes the <c>swim-extra</c> member,
 /// which holds the values for the call's compensation and limits.
 /// </summary>
 internal static class StepArgumentJson
