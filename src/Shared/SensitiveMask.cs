@@ -254,7 +254,7 @@ internal sealed class SensitiveMask
     // Returns the replacement for a string or number, or null unless it contains a copy.
     private byte[]? HideToken(ref Utf8JsonReader reader, List<string> names, bool isDocument)
     {
-        return Hide(TextOf(ref reader)) ?? (NormalizedNumberOf(ref reader) is { } normalized ? Hide(normalized) : null);
+        return (NormalizedNumberOf(ref reader) is { } normalized ? Hide(normalized) : null) ?? Hide(TextOf(ref reader));
 
         byte[]? Hide(string text) => HideScalar(text, names, isDocument) is var hidden && hidden != text ? Quote(hidden) : null;
     }

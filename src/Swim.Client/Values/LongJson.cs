@@ -15,15 +15,15 @@ internal static class LongJson
     public static JsonDocument Parse(string json, JsonDocumentOptions options) =>
         json.Length <= RentedLengthMax ? JsonDocument.Parse(json, options) : JsonDocument.Parse(Encoding.UTF8.GetBytes(json), options);
 
-    public static object? Deserialize(string json, JsonTypeInfo contract)
+    public static object? Deserialize(string json, JsonTypeInfo contract) => Deserialize(Encoding.UTF8.GetBytes(json), contract);
+
+    public static object? Deserialize(byte[] json, JsonTypeInfo contract)
     {
         try
         {
-            return json.Length <= RentedLengthMax
-                ? JsonSerializer.Deserialize(json, contract)
-                : JsonSerializer.Deserialize(Encoding.UTF8.GetBytes(json), contract);
+            return JsonSerializer.Deserialize(json, contract);
         }
-        catch (JsonException) when (WholeNumbers.Respell(Encoding.UTF8.GetBytes(json)) is { } respelled)
+        catch (JsonException) when (WholeNumbers.Respell(json) is { } respelled)
         {
             return JsonSerializer.Deserialize(respelled, contract);
         }

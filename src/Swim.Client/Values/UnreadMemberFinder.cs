@@ -49,9 +49,10 @@ internal sealed class UnreadMemberFinder(JsonSerializerOptions options, Func<Typ
     /// <exception cref="JsonException">The JSON doesn't fit the type, or one of its members seems to have been renamed.</exception>
     public static T? Read<T>(string stored, JsonTypeInfo<T> contract)
     {
-        var value = (T?)LongJson.Deserialize(stored, contract);
+        var utf8 = Encoding.UTF8.GetBytes(stored);
+        var value = (T?)LongJson.Deserialize(utf8, contract);
         var finder = new UnreadMemberFinder(contract.Options, ContractOf);
-        return finder.FindRenames(stored, typeof(T), RenameEvidence.Possible) is { } renames ? throw renames.ToException() : value;
+        return finder.FindRenames(utf8, typeof(T), RenameEvidence.Possible) is { } renames ? throw renames.ToException() : value;
 
         JsonTypeInfo ContractOf(Type type)
         {
@@ -61,10 +62,14 @@ internal sealed class UnreadMemberFinder(JsonSerializerOptions options, Func<Typ
     }
 
     /// <summary>Visits a value, and returns its unread members that have at least this evidence, or null if there are none.</summary>
-    public Renames? FindRenames(string stored, Type type, RenameEvidence minEvidence)
+    public Renames? FindRenames(string stored, Type type, RenameEvidence minEvidence) =>
+        FindRenames(Encoding.UTF8.GetBytes(stored), type, minEvidence);
+
+    /// <inheritdoc cref="FindRenames(string, Type, RenameEvidence)"/>
+    public Renames? FindRenames(byte[] stored, Type type, RenameEvidence minEvidence)
     {
-        if (type == typeof(string) || type == typeof(JsonElement) || !stored.Contains('{', StringComparison.Ordinal)) return null;
-        using var document = LongJson.Parse(stored, new JsonDocumentOptions
+        if (type == typeof(string) || type == typeof(JsonElement) || !stored.AsSpan().Contains((byte)'{')) return null;
+        using var document = JsonDocument.Parse(stored, new JsonDocumentOptions
         {
             MaxDepth = int.MaxValue,
             AllowTrailingCommas = options.AllowTrailingCommas,
@@ -74,7 +79,7 @@ internal sealed class UnreadMemberFinder(JsonSerializerOptions options, Func<Typ
         return RenamesIn(document.RootElement, minEvidence);
     }
 
-    /// <summary>Works like <see cref="FindRenames"/> for a value that has already been visited.</summary>
+    /// <summary>Works like <c>FindRenames</c> for a value that has already been visited.</summary>
     public Renames? RenamesIn(JsonElement root, RenameEvidence minEvidence)
     {
         if (_renamed is null) return null;
@@ -91,15 +96,8 @@ internal sealed class UnreadMemberFinder(JsonSerializerOptions options, Func<Typ
 
     public void Visit(JsonElement value, Type type)
     {
-        if (value.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array)) return;
-        try
-        {
-            Visit(value, contractOf(type));
-        }
-        catch (Exception error) when (error is not OutOfMemoryException)
-        {
-            // A name or type that can't be inspected is no evidence of a rename. Deserialization decides whether it is valid.
-        }
+        JsonTypeInfo? contract = null;
+        Visit(value, type, ref contract);
     }
 
     /// <summary>Matches the members of a stored object with their targets. Returns the targets that get no value.</summary>
@@ -157,13 +155,29 @@ internal sealed class UnreadMemberFinder(JsonSerializerOptions options, Func<Typ
 
     private static bool HasExactly(JsonElement value, Target[] targets)
     {
-        var count = 0;
+        var (count, members) = (0, value.EnumerateObject());
         for (; count < targets.Length && !targets[count].IsIgnored; count++)
         {
-            if (!value.TryGetProperty(targets[count].Utf8Name, out _)) return false;
+            // Members are usually in the order of their declaration, so that no search is needed.
+            var name = targets[count].Utf8Name;
+            if (!members.MoveNext() || !(members.Current.NameEquals(name) || value.TryGetProperty(name, out _))) return false;
         }
 
-        return value.GetPropertyCount() == count;
+        return !members.MoveNext();
+    }
+
+    // The elements of a collection share `contract`, which is looked up only once.
+    private void Visit(JsonElement value, Type type, ref JsonTypeInfo? contract)
+    {
+        if (value.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array)) return;
+        try
+        {
+            Visit(value, contract ??= contractOf(type));
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // A name or type that can't be inspected is no evidence of a rename. Deserialization decides whether it is valid.
+        }
     }
 
     private void Visit(JsonElement value, JsonTypeInfo contract)
@@ -181,16 +195,17 @@ internal sealed class UnreadMemberFinder(JsonSerializerOptions options, Func<Typ
             }
         }
 
+        JsonTypeInfo? element = null;
         switch (contract.Kind, value.ValueKind)
         {
             case (JsonTypeInfoKind.Enumerable, JsonValueKind.Array):
-                foreach (var item in value.EnumerateArray()) Visit(item, contract.ElementType!);
+                foreach (var item in value.EnumerateArray()) Visit(item, contract.ElementType!, ref element);
                 break;
             case (JsonTypeInfoKind.Enumerable, JsonValueKind.Object) when value.TryGetProperty("$values", out var items):
                 Visit(items, contract.Type);
                 break;
             case (JsonTypeInfoKind.Dictionary, JsonValueKind.Object):
-                foreach (var entry in value.EnumerateObject()) Visit(entry.Value, contract.ElementType!);
+                foreach (var entry in value.EnumerateObject()) Visit(entry.Value, contract.ElementType!, ref element);
                 break;
             case (JsonTypeInfoKind.Object, JsonValueKind.Object):
                 VisitObject(value, contract, discriminator);

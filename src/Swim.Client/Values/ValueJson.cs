@@ -120,9 +120,10 @@ internal sealed class ValueJson
     /// <exception cref="JsonException">The JSON doesn't fit the type, or one of its members seems to have been renamed.</exception>
     public T? Read<T>(string json)
     {
-        var value = (T?)Read(json, typeof(T));
+        var utf8 = Encoding.UTF8.GetBytes(json);
+        var value = (T?)(KeepsReferences ? Read(json, typeof(T)) : LongJson.Deserialize(utf8, _reading.GetTypeInfo(typeof(T))));
         CompareConverters(json, typeof(T));
-        return new UnreadMemberFinder(this).FindRenames(json, typeof(T), RenameEvidence.Possible) is { } renames
+        return new UnreadMemberFinder(this).FindRenames(utf8, typeof(T), RenameEvidence.Possible) is { } renames
             ? throw renames.ToException()
             : value;
     }

@@ -20,6 +20,9 @@ internal sealed class JsonRewriter
     private const int CachedBytesMax = 32 * 1024;
     private const int CachedMembersMax = 1_024;
 
+    // Up to this many names, comparing all pairs finds a duplicate faster than sorting does.
+    private const int PairwiseMembersMax = 24;
+
     private static readonly SearchValues<byte> BytesToEscape =
         SearchValues.Create([.. Enumerable.Range(0, 0x20).Select(static code => (byte)code), (byte)'"', (byte)'\\']);
 
@@ -127,7 +130,11 @@ internal sealed class JsonRewriter
 
         var members = _members.AsSpan(first.._memberCount);
         _memberCount = first;
-        if (!AreAscending(members))
+        if (!_isCanonical && members.Length <= PairwiseMembersMax)
+        {
+            if (HasDuplicate(members)) return false;
+        }
+        else if (!AreAscending(members))
         {
             members.Sort(_byName);
             // Sorted names fail to ascend only if one appears twice.
@@ -137,6 +144,19 @@ internal sealed class JsonRewriter
 
         Put('}');
         return true;
+    }
+
+    private bool HasDuplicate(ReadOnlySpan<Member> members)
+    {
+        for (var index = 1; index < members.Length; index++)
+        {
+            foreach (var earlier in members[..index])
+            {
+                if (earlier.NameLength == members[index].NameLength && NameOf(earlier).SequenceEqual(NameOf(members[index]))) return true;
+            }
+        }
+
+        return false;
     }
 
     private bool AreAscending(ReadOnlySpan<Member> members)

@@ -50,6 +50,14 @@ public sealed class UserJsonTests
         Assert.InRange(accepted, 1_500, 2_950);
     }
 
+    [Theory, InlineData("n0", false), InlineData(@"n\u0039", false), InlineData("other", true)]
+    public void A_duplicate_is_found_among_many_names(string last, bool isValid)
+    {
+        var members = string.Concat(Enumerable.Range(0, 100).Select(static number => $"\"n{number}\":0,"));
+
+        Assert.Equal(isValid, Compare(Encoding.UTF8.GetBytes($"{{{members}\"{last}\":0}}")));
+    }
+
     [Fact]
     public void The_limits_are_those_of_the_tree()
     {
