@@ -34,6 +34,14 @@ public sealed class SpellingTests
     }
 
     [Fact]
+    public void A_computed_object_is_sorted_around_the_values_that_were_sent()
+    {
+        var computed = ValueNodes.Map(("z", ValueNodes.Of(Sent)), ("y", ValueNodes.Null));
+
+        Assert.Equal([.. """{"y":null,"z":"""u8, .. Sent, (byte)'}'], CanonicalJson.WriteWithin(computed, 100, keepsSpelling: true)!);
+    }
+
+    [Fact]
     public void All_other_data_is_canonical_below_the_level()
     {
         var signal = new SignalCommand("default", Plain.Id, "price", "1", Sent);

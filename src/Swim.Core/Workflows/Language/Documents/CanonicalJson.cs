@@ -84,11 +84,14 @@ internal static class CanonicalJson
     private static bool TryWrite(CanonicalBuffer buffer, DocumentNode value, int bytesMax, bool keepsSpelling)
     {
         if (value.Kind == DocumentKind.Text && value.Written.Length > bytesMax - buffer.Length) return false;
+
+        // A value without a line was computed, so it has no spelling to keep.
+        var isAsSent = keepsSpelling && value.Line > 0;
         switch (value.Kind)
         {
             case DocumentKind.Map:
                 buffer.Open('{');
-                foreach (var member in keepsSpelling ? value.Members : Sorted(value.Members))
+                foreach (var member in isAsSent ? value.Members : Sorted(value.Members))
                 {
                     buffer.Name(member.Name);
                     if (!TryWrite(buffer, member.Value, bytesMax, keepsSpelling)) return false;
@@ -105,7 +108,7 @@ internal static class CanonicalJson
                 buffer.Close(']');
                 break;
             case DocumentKind.Text: buffer.Text(value.Value); break;
-            case DocumentKind.Number: buffer.Raw(keepsSpelling ? value.Written : value.Value); break;
+            case DocumentKind.Number: buffer.Raw(isAsSent ? value.Written : value.Value); break;
             case DocumentKind.Boolean: buffer.Raw(value.IsTrue ? "true" : "false"); break;
             default: buffer.Raw("null"); break;
         }
