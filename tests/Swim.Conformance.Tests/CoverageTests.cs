@@ -32,7 +32,7 @@ public sealed class CoverageTests
     [Fact]
     public void Only_the_case_of_an_optional_feature_omits_a_language() => Assert.Equal(
         [
-            // The C# client enqueues a batch with `SubmitWorkflows`, which Swim.Client.Tests covers.
+            // The C# client enqueues a batch only from lambdas, which Swim.Application.Tests covers.
             nameof(ClientTests.A_batch_whose_response_is_lost_is_repeated_on_another_node_with_the_same_generated_keys),
             nameof(ClientTests.A_job_of_a_batch_that_is_retried_does_not_replace_a_later_job_with_its_key),
             nameof(HelloTests.Hello_has_the_schema_of_a_handlers_arguments),

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Grpc.Core;
-using Swim.Client.Jobs;
 using Swim.Client.Keys;
 using Swim.V1;
 
@@ -25,11 +24,13 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
     private volatile SwimException? _abortCause;
     private int _consecutiveFailures;
 
+    private delegate AsyncUnaryCall<SubmitWorkflowsResponse> BatchCall(CallInvoker invoker, CallOptions call);
+
     /// <summary>Returns one result for each submission, in the same order. The submissions must already be finalized.</summary>
     public async Task<BatchResult[]> SendAsync(IReadOnlyList<Submission> submissions)
     {
         var results = new BatchResult[submissions.Count];
-        var requests = submissions.Select(static submission => submission.Request).ToList();
+        var requests = submissions.Select(static submission => submission.Message).ToList();
         // After a transient failure, later entries with the same job key aren't sent. Otherwise, submitting the batch again would let the
         // failed, older entry replace them.
         var blocked = new BlockedKeys();
@@ -41,10 +42,12 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
             }
 
             round.RemoveAll(index => results[index] is not null);
+            // Jobs and documents need different calls, so each kind is kept together.
+            List<int> ordered = [.. round.Where(index => submissions[index].IsJob), .. round.Where(index => !submissions[index].IsJob)];
             var roundResults = new List<BatchResult>(round.Count);
-            foreach (var chunk in SplitIntoChunks(round.ConvertAll(index => submissions[index])))
+            foreach (var chunk in SplitIntoChunks(ordered.ConvertAll(index => submissions[index])))
                 roundResults.AddRange(await SendChunkAsync(chunk).ConfigureAwait(false));
-            foreach (var (index, result) in round.Zip(roundResults))
+            foreach (var (index, result) in ordered.Zip(roundResults))
             {
                 results[index] = result;
                 blocked.RecordResult(requests[index], result.Error);
@@ -60,8 +63,8 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         var (chunk, bytes) = (new List<Submission>(), 0L);
         foreach (var submission in submissions)
         {
-            var size = submission.Request.Size;
-            if (chunk.Count == EntriesMax || (chunk.Count > 0 && bytes + size > BytesMax))
+            var size = submission.Message.CalculateSize();
+            if (chunk.Count == EntriesMax || (chunk.Count > 0 && (bytes + size > BytesMax || chunk[0].IsJob != submission.IsJob)))
             {
                 yield return chunk;
                 (chunk, bytes) = ([], 0);
@@ -79,7 +82,7 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
     {
         null => true,
         { Error: { } error } =>
-            IsTransient(error) || error.Code == CallIds.OutOfOrder || (submission.HasBusinessKey && error.Holder is not null),
+            IsTransient(error) || error.Code == CallIds.OutOfOrder || (submission.LooksUpHolder && error.Holder is not null),
         _ => false,
     };
 
@@ -88,6 +91,26 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
 
     private static BatchEntry EntryOf(Submission submission, SubmissionSpan span) =>
         new() { Request = submission.Request, Traceparent = span.Headers.Parent ?? "", Tracestate = span.Headers.State ?? "" };
+
+    private static EnqueueJobRequest JobOf(Submission submission, SubmissionSpan span)
+    {
+        var job = (EnqueueJobRequest)submission.Message;
+        // The original stays without a trace, because it gets a new span if it is sent again.
+        return span.Headers.Parent is { } parent ? new(job) { Traceparent = parent, Tracestate = span.Headers.State ?? "" } : job;
+    }
+
+    private static BatchCall CallOf(List<Submission> chunk, List<SubmissionSpan> spans)
+    {
+        if (!chunk[0].IsJob)
+        {
+            var documents = new SubmitWorkflowsRequest { Entries = { chunk.Zip(spans, EntryOf) } };
+            return (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).SubmitWorkflowsAsync(documents, call);
+        }
+
+        // A node of release 0.7 ignores each job's own trace context, and continues that of the call.
+        var (jobs, trace) = (new EnqueueJobsRequest { Jobs = { chunk.Zip(spans, JobOf) } }, TraceHeaders.Current);
+        return (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).EnqueueJobsAsync(jobs, trace.AddTo(call));
+    }
 
     // Starting a span makes it the current one. This is undone, so that each span is a child of the caller's span, not of its predecessor.
     private static SubmissionSpan StartSpan(Submission submission)
@@ -120,10 +143,9 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         var spans = chunk.ConvertAll(StartSpan);
         try
         {
-            var request = new SubmitWorkflowsRequest { Entries = { chunk.Zip(spans, EntryOf) } };
             var answers = _abortCause?.Code is CallFailure.Unreachable or CallFailure.Timeout
                 ? null
-                : await CallAsync(request).ConfigureAwait(false);
+                : await CallAsync(CallOf(chunk, spans)).ConfigureAwait(false);
             return [.. chunk.Select((submission, index) => answers?.ElementAtOrDefault(index) is { } answer
                 ? ResultOf(submission, answer, spans[index])
                 : null)];
@@ -135,11 +157,11 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
     }
 
     // Returns null if the call as a whole failed.
-    private async Task<IList<BatchAnswer>?> CallAsync(SubmitWorkflowsRequest request)
+    private async Task<IList<BatchAnswer>?> CallAsync(BatchCall send)
     {
         try
         {
-            var response = await client.Caller.CallAsync(Send, EntryTimeout, cancel).ConfigureAwait(false);
+            var response = await client.Caller.CallAsync(send.Invoke, EntryTimeout, cancel).ConfigureAwait(false);
             return response.Answers;
         }
         catch (SwimException failure)
@@ -147,9 +169,6 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
             if (failure.Code == CallFailure.Unreachable) _abortCause = failure;
             return null;
         }
-
-        AsyncUnaryCall<SubmitWorkflowsResponse> Send(CallInvoker invoker, CallOptions call) =>
-            new V1.Workflows.WorkflowsClient(invoker).SubmitWorkflowsAsync(invoker is IAcceptsJobs ? request : request.ToWire(), call);
     }
 
     private BatchResult? ResultOf(Submission submission, BatchAnswer answer, SubmissionSpan span)

@@ -98,7 +98,7 @@ public sealed class SwimBatch
         foreach (var (index, result) in unsent.Zip(sent))
         {
             results[index] = result;
-            if (result.Workflow is { IsExisting: true } && _entries[index].Request.HasKeyRule) _skipped[index] = result;
+            if (result.Workflow is { IsExisting: true } && _entries[index].Message.HasKeyRule) _skipped[index] = result;
         }
 
         return results;
@@ -107,7 +107,7 @@ public sealed class SwimBatch
     internal void Add(Submission submission)
     {
         var entry = submission.Finalized(_client.Environment);
-        entry.Request.WaitMs = 0;
+        entry.Message.WaitMs = 0;
         _entries.Add(entry);
     }
 

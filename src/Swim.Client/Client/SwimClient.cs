@@ -193,7 +193,7 @@ public sealed partial class SwimClient : IDisposable
 
     private async Task<SubmitWorkflowResponse> SendAsync(Submission submission, CancellationToken cancel)
     {
-        var request = submission.Request;
+        var request = submission.Message;
         using var span = new SubmissionSpan(submission.Name, submission.Trace);
         try
         {
@@ -228,7 +228,7 @@ public sealed partial class SwimClient : IDisposable
         response.SuggestedKey = "";
     }
 
-    private Task<SubmitWorkflowResponse> SendInOrderAsync(SubmitWorkflowRequest request, SubmissionSpan span, CancellationToken cancel)
+    private Task<SubmitWorkflowResponse> SendInOrderAsync(ISubmitRequest request, SubmissionSpan span, CancellationToken cancel)
     {
         return CallIds.SendInOrderAsync(() => _caller.SubmitAsync(request, span, cancel), AcceptCallId);
 

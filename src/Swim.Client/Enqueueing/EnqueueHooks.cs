@@ -92,7 +92,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     /// <exception cref="InvalidOperationException">The headers depend on the caller's scope, which is unknown.</exception>
     public Submission Apply(Submission submission, HandlerLookup handlers, IServiceProvider? scope = null, bool inheritsScope = false)
     {
-        var request = submission.Request;
+        var request = submission.Message;
         if (_callbacks.Count == 0 && Attempt is not { Headers.Count: > 0 })
         {
             if (submission.Headers is { } explicitHeaders)
@@ -118,7 +118,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     }
 
     /// <summary>Adds headers to a YAML or JSON document, from the same sources as those of a job.</summary>
-    public void ApplyToDocument(SubmitWorkflowRequest request)
+    public void ApplyToDocument(ISubmitRequest request)
     {
         if (_callbacks.Count > 0 || Attempt is { Headers.Count: > 0 })
         {
@@ -165,7 +165,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     private static bool IsOfApplication(string header) =>
         header != BaggageHeader.Name && !header.StartsWith("swim-", StringComparison.Ordinal);
 
-    private static void MarkAsDescendant(SubmitWorkflowRequest request, string name)
+    private static void MarkAsDescendant(ISubmitRequest request, string name)
     {
         request.Headers[ReportHeaders.Descendant] = "1";
         HeaderRules.ValidateAndCopy(new Dictionary<string, string>(), request.Headers!, name);

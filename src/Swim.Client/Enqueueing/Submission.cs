@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Grpc.Core;
 using Swim.Client.Enqueueing;
+using Swim.Client.Jobs;
 using Swim.Client.Keys;
 using Swim.Client.Syntax;
 using Swim.V1;
@@ -12,9 +13,23 @@ namespace Swim.Client;
 /// Wraps the request that submits a job, flow or document, together with information that only the client needs. Every way of enqueueing
 /// creates one, and calls <c>Finalized</c> before it sends the request.
 /// </summary>
-internal sealed record Submission(SubmitWorkflowRequest Request)
+/// <param name="Message">The request, which is an <see cref="EnqueueJobRequest"/> for a job that is sent directly to a node.</param>
+internal sealed record Submission(ISubmitRequest Message)
 {
     private const int KeyBytesMax = 255;
+
+    /// <summary>Gets the request of a submission that is known to be a document. To convert a job, call <see cref="AsDocument"/>.</summary>
+    public SubmitWorkflowRequest Request
+    {
+        get => (SubmitWorkflowRequest)Message;
+        init => Message = value;
+    }
+
+    /// <summary>Gets whether the request is an <see cref="EnqueueJobRequest"/>.</summary>
+    public bool IsJob => Message is EnqueueJobRequest;
+
+    /// <summary>Gets a job's concurrency key as the caller has specified it, or null.</summary>
+    public string? ConcurrencyKey { get; init; }
 
     /// <summary>Gets the workflow's name, or null for a YAML or JSON document, which the client doesn't parse.</summary>
     public string? Name { get; init; }
@@ -50,6 +65,11 @@ internal sealed record Submission(SubmitWorkflowRequest Request)
     /// <summary>Gets whether the request was created for this submission, so that it can be modified without being cloned.</summary>
     public bool OwnsRequest { get; init; }
 
+    /// <summary>
+    /// Gets whether the client must look up the run that already has the business key. For a job, the node does that.
+    /// </summary>
+    public bool LooksUpHolder => HasBusinessKey && !IsJob;
+
     // A finalized submission isn't cloned again, so a call ID that a node has offered stays in its request for all later tries.
     private bool IsFinalized { get; init; }
 
@@ -59,17 +79,19 @@ internal sealed record Submission(SubmitWorkflowRequest Request)
     /// </summary>
     public Submission Finalized(ClientEnvironment environment, SuggestedKeys? suggestions = null)
     {
-        ArgumentNullException.ThrowIfNull(Request, "request");
+        ArgumentNullException.ThrowIfNull(Message, "request");
         if (IsFinalized) return this;
         ValidateKeys();
-        var request = OwnsRequest ? Request : Request.Clone();
+        var request = OwnsRequest ? Message : Request.Clone();
         if (Name is null) environment.Hooks.ApplyToDocument(request);
         var needsKey = request.IdempotencyKey.Length == 0;
         if (needsKey && request.HasKeyRule)
             throw new ArgumentException("IfKeyExists needs an IdempotencyKey. Set the key that it is about.");
 
         // A node skips the quorum check for a key that looks generated, unless it is told that a user chose the key.
-        request.KeyIsCustom |= !needsKey && !HasOutboxKey && !request.HasKeyRule && GeneratedKeyFormat.Matches(request.IdempotencyKey);
+        if (request is EnqueueJobRequest job) job.KeyIsGenerated = needsKey;
+        else if (request is SubmitWorkflowRequest { HasKeyRule: false } document && !needsKey && !HasOutboxKey)
+            document.KeyIsCustom |= GeneratedKeyFormat.Matches(request.IdempotencyKey);
         if (needsKey) request.IdempotencyKey = suggestions?.TryTake(request.Namespace) ?? environment.NewKeyIn(request.Namespace);
         var asksForKey = needsKey && suggestions is not null && !request.SuggestKey;
         request.SuggestKey |= asksForKey;
@@ -81,19 +103,22 @@ internal sealed record Submission(SubmitWorkflowRequest Request)
             request.CallIsNew = true;
         }
 
-        return this with { Request = request, HasGeneratedKey = HasGeneratedKey || needsKey, AsksForKey = asksForKey, IsFinalized = true };
+        return this with { Message = request, HasGeneratedKey = HasGeneratedKey || needsKey, AsksForKey = asksForKey, IsFinalized = true };
     }
+
+    /// <summary>Returns an equivalent submission whose request is a document, and a copy.</summary>
+    public Submission AsDocument() => this with { Message = Message is EnqueueJobRequest job ? JobDocument.Write(job) : Request.Clone() };
 
     /// <exception cref="ArgumentException">The job key or the concurrency key can't be stored unchanged.</exception>
     public void ValidateKeys()
     {
-        KeyText.Validate("job key", Name ?? "a document", Request.IdempotencyKey);
-        KeyText.Validate("concurrency key", Name ?? "a document", Request.Job?.ConcurrencyKey);
+        KeyText.Validate("job key", Name ?? "a document", Message.IdempotencyKey);
+        KeyText.Validate("concurrency key", Name ?? "a document", ConcurrencyKey);
     }
 
     /// <summary>Creates the handle for a node's response to this submission.</summary>
     public WorkflowHandle HandleOf(SwimClient client, SubmitWorkflowResponse submitted) =>
-        new(client, submitted.WorkflowId, Request.Namespace)
+        new(client, submitted.WorkflowId, Message.Namespace)
         {
             IsExisting = submitted.Existing && !HasGeneratedKey,
             Acked = submitted.Acked,
@@ -102,10 +127,10 @@ internal sealed record Submission(SubmitWorkflowRequest Request)
         };
 
     /// <summary>Returns an error message if the text isn't a valid job key. Returns null if it is valid or null.</summary>
-    public static string? FindKeyError(string? key) => key is null
+    public static string? FindKeyError(string? key, string option = "Key") => key is null
         || (Encoding.UTF8.GetByteCount(key) is > 0 and <= KeyBytesMax && !key.Any(char.IsControl))
             ? null
-            : $"Key must have 1 to {KeyBytesMax} bytes and no control characters, or be null.";
+            : $"{option} must have 1 to {KeyBytesMax} bytes and no control characters, or be null.";
 
     /// <exception cref="ArgumentException">No job can have this key.</exception>
     public static void ValidateKeyToCancel(string key)
@@ -118,7 +143,7 @@ internal sealed record Submission(SubmitWorkflowRequest Request)
 
     /// <summary>Submits the workflow. If a run with the same name already has its business key, returns that run instead.</summary>
     public Task<WorkflowHandle> StartAsync(SwimClient client, CancellationToken cancel) =>
-        HasBusinessKey ? StartOrFindAsync(client, cancel) : client.StartAsync(this, cancel);
+        LooksUpHolder ? StartOrFindAsync(client, cancel) : client.StartAsync(this, cancel);
 
     /// <summary>
     /// Returns whether the run that has this submission's business key is the same kind of work. A deleted run, passed as null, has no name

@@ -33,15 +33,6 @@ internal sealed class SubmissionSpan : IDisposable
     /// <summary>Gets the trace context that the workflow continues.</summary>
     public TraceHeaders Headers => _headers;
 
-    /// <summary>Adds the trace context to the options of a gRPC call.</summary>
-    public CallOptions AddTo(CallOptions call)
-    {
-        if (_headers.Parent is null) return call;
-        var headers = new Metadata { { TraceHeaders.ParentName, _headers.Parent } };
-        if (_headers.State is not null) headers.Add(TraceHeaders.StateName, _headers.State);
-        return call.WithHeaders(headers);
-    }
-
     public void Succeeded(string workflowId) => _span?.SetTag("swim.workflow.id", workflowId).SetTag(MessagingTags.MessageId, workflowId);
 
     public void Failed(SwimException failure) =>
@@ -66,5 +57,14 @@ internal readonly record struct TraceHeaders(string? Parent, string? State)
             DistributedContextPropagator.Current.Inject(activity, headers, (_, name, value) => headers[name] = value);
             return new TraceHeaders(headers.GetValueOrDefault(ParentName), headers.GetValueOrDefault(StateName));
         }
+    }
+
+    /// <summary>Adds the headers to the options of a gRPC call.</summary>
+    public CallOptions AddTo(CallOptions call)
+    {
+        if (Parent is null) return call;
+        var headers = new Metadata { { ParentName, Parent } };
+        if (State is not null) headers.Add(StateName, State);
+        return call.WithHeaders(headers);
     }
 }

@@ -1,5 +1,4 @@
 using System.Transactions;
-using Swim.V1;
 
 namespace Swim.Client.Enqueueing;
 
@@ -72,15 +71,16 @@ internal sealed class TransactionGuard(SwimClient client, bool isEnabled)
             throw CreateError(change, $"{error.Message} To use its outbox, call db.Enqueue.", error);
         }
 
-        return [.. submissions.Select(submission => new WorkflowHandle(client, null, submission.Request.Namespace))];
+        return [.. submissions.Select(submission => new WorkflowHandle(client, null, submission.Message.Namespace))];
     }
 
     private static Submission ForRow(Submission submission)
     {
-        // A row can arrive long after it was written, so a node must not give it a newer call ID.
-        var request = new SubmitWorkflowRequest(submission.Request.ToWire()) { CallIsNew = false };
         submission.ValidateKeys();
-        return submission with { Request = request };
+        var row = submission.AsDocument();
+        // A row can arrive long after it was written, so a node must not give it a newer call ID.
+        row.Request.CallIsNew = false;
+        return row;
     }
 
     private static InvalidOperationException CreateError(string change, string? remedy, Exception? inner = null) => new(

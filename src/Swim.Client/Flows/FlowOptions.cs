@@ -101,7 +101,7 @@ public sealed record FlowOptions
     {
         { Key: not null, IdempotencyKey.Length: > 0 } => "Set Key or IdempotencyKey, not both.",
         { Key: not null, Name: DefaultName } => "A flow with a Key needs a Name, which tells its runs from others that have such keys.",
-        _ => JobRelations.FindRuleError(IfKeyExists, Key) ?? Submission.FindKeyError(Key),
+        _ => JobOptionRules.CSharp.FindRuleError(IfKeyExists, Key) ?? Submission.FindKeyError(Key),
     };
 
     /// <summary>Returns a copy of these options for a run that an application with the specified handlers starts.</summary>

@@ -53,14 +53,6 @@ internal sealed record HandlerKey(string Name, int? Input = null, string? Member
         _ => "",
     };
 
-    /// <summary>
-    /// Returns a key that has the same value, but that a node recognizes as a copy of the handler's limit. The node couldn't otherwise tell
-    /// it from a step's own limit, which it must never replace.
-    /// </summary>
-    public static string MarkAsCopy(string key) => DocumentSyntax.Embed("true ? \"\" : $RUN") + key is { Length: <= KeyLengthMax } marked
-        ? marked
-        : key;
-
     /// <exception cref="ArgumentException">The key is too long for a document.</exception>
     public string Write(InputValue valueOf)
     {

@@ -7,11 +7,12 @@ using Swim.Client.Syntax;
 namespace Swim.Client.Handlers;
 
 /// <summary>
-/// Validates the limits, fairness rule and circuit breaker in a handler's <see cref="SwimTaskAttribute"/>, and writes them as fields of a
-/// task. Jobs, flow steps and workflow method steps all use it, so they share the same limits.
+/// Validates the limits, fairness rule and circuit breaker in a handler's <see cref="SwimTaskAttribute"/>, and writes them for a worker's
+/// declaration or as fields of a task.
 /// </summary>
 /// <remarks>
-/// Nodes enforce the limits that a worker declares. The copies in documents are part of the documents' IDs.
+/// Nodes enforce the limits that a worker declares. Only two kinds of task have copies: a typed flow's step, because the copies
+/// are part of the flow's ID, and a compensation, which can't have <c>use_handler_settings</c>.
 /// </remarks>
 internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurrency, HandlerKey? rate, HandlerKey? fairness)
 {
@@ -81,15 +82,15 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
     }
 
     /// <summary>Returns an entry for the task's <c>concurrency</c> field, or null if the handler has no concurrency limit.</summary>
-    public JsonObject? WriteConcurrency(InputValue valueOf, bool isStep = false) =>
-        concurrency is null ? null : new JsonObject { ["key"] = Write(concurrency, valueOf, isStep), ["max"] = task.Concurrency };
+    public JsonObject? WriteConcurrency(InputValue valueOf) =>
+        concurrency is null ? null : new JsonObject { ["key"] = concurrency.Write(valueOf), ["max"] = task.Concurrency };
 
     /// <summary>
     /// Adds the rate limit, fairness key and circuit breaker to a task. The task keeps its own rate limits and its own circuit breaker.
     /// </summary>
-    public void AddStartRules(JsonObject fields, InputValue valueOf, bool isUndo = false, bool isStep = false)
+    public void AddStartRules(JsonObject fields, InputValue valueOf, bool isUndo = false)
     {
-        if (rate is not null && Write(rate, valueOf, isStep) is var key)
+        if (rate is not null && rate.Write(valueOf) is var key)
             (fields["rate"] ??= new JsonArray()).AsArray().Add(new JsonObject { ["key"] = key, ["max"] = NormalizeRate(task.Rate) });
         fields.With("fairness", fairness?.Write(valueOf));
         // Nodes reject a circuit breaker on a compensation, because a compensation must never wait for one.
@@ -98,9 +99,6 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
             .With("failures", task.BreakAfter > 0 ? task.BreakAfter : null)
             .With("reset", ParsePeriod(task.BreakFor) is { } reset ? DocumentSyntax.Duration(reset) : null);
     }
-
-    private static string Write(HandlerKey key, InputValue valueOf, bool isStep) =>
-        isStep ? HandlerKey.MarkAsCopy(key.Write(valueOf)) : key.Write(valueOf);
 
     private string DescribeArguments(HandlerInputs inputs, JsonSerializerOptions json) =>
         new ArgumentForm(json).Describe(inputs, [concurrency, rate, fairness]);

@@ -13,12 +13,11 @@ internal static partial class RegistrationLog
     public static partial void NotServed(ILogger log, string tool, string reason);
 
     /// <summary>
-    /// A class sets <c>Attempts</c>, <c>Timeout</c> or <c>NeedsMajority</c>, and its interface doesn't. Move the setting if another
-    /// application enqueues the job.
+    /// A class sets <c>NeedsMajority</c>, and its interface doesn't. Move the setting if another application enqueues the job.
     /// </summary>
     [LoggerMessage(2322, LogLevel.Warning,
-        "{Method} sets {Settings}, and {Contract} does not. Jobs from an application that doesn't have the class get the defaults. Move "
-        + "the settings there")]
+        "{Method} sets {Settings}, and {Contract} does not. Jobs from an application that doesn't have the class fail. Move the setting "
+        + "there")]
     public static partial void SettingsNotInContract(ILogger log, string method, string settings, string contract);
 
     /// <summary>

@@ -21,11 +21,7 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
     // A node's limit on the arguments of one task.
     private const int BytesMax = 2 << 20;
 
-    private const int CacheKeyLengthMax = 1_024;
-
-    private const string OccurrenceTime = "$RUN.scheduled_time";
-
-    private static readonly string OccurrenceReference = DocumentSyntax.Embed(OccurrenceTime);
+    private static readonly string OccurrenceReference = DocumentSyntax.Embed("$RUN.scheduled_time");
 
     private static readonly string[] OnlyWhole = [HandlerInputs.WholeValue];
 
@@ -41,23 +37,12 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
     }
 
     /// <summary>
-    /// Gets a cache key that is equal for two calls of a handler only if their <see cref="References"/> are equal. It is null in rare
-    /// cases, which aren't cached.
-    /// </summary>
-    public string? CacheKey { get; private init; }
-
-    /// <summary>
     /// Gets whether the arguments are small enough. Check it before enqueueing, because a node would store a larger job and fail it only
     /// when it is due.
     /// </summary>
-    public bool IsWithinLimit => input.Length <= BytesMax || MinimumSizeOf(input) <= BytesMax;
+    public bool IsWithinLimit => Fits(input);
 
     private static ReadOnlySpan<byte> WhiteSpace => " \t\r\n"u8;
-
-    /// <summary>
-    /// Gets the name of the argument for each of the handler's inputs, or null if the members of a single record are the arguments.
-    /// </summary>
-    private string[]? Names { get; init; }
 
     /// <summary>
     /// Serializes the values of a handler call. <paramref name="reserved"/> is the name that <see cref="InputWith"/> will add, if any.
@@ -67,6 +52,19 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
     {
         var arguments = OfAnySize(call, values, json, reserved);
         return arguments.IsWithinLimit ? arguments : throw new ArgumentException(DescribeTooLarge(call.Task.Name), nameof(call));
+    }
+
+    /// <summary>
+    /// Serializes the values of a handler call as the arguments of an <c>EnqueueJob</c> request. The JSON isn't parsed, because the node
+    /// decides whether a record's members can be referred to.
+    /// </summary>
+    /// <exception cref="ArgumentException">A value can't be passed as JSON, or the values are too large in total.</exception>
+    public static byte[] JsonOf(HandlerBinding call, IReadOnlyList<object?> values, ValueJson json)
+    {
+        if (call.Inputs.All is not [var parameter] || !TakesRecord(call, parameter, json)) return Of(call, values, json, null).Input;
+        var record = Write(call, parameter, values[0], json);
+        if (record is not [(byte)'{', ..] || RecordMembers.HasOnly(record, HandlerInputs.WholeValue)) record = Wrap(record);
+        return Fits(record) ? record : throw new ArgumentException(DescribeTooLarge(call.Task.Name), nameof(call));
     }
 
     /// <summary>Serializes the values of a handler call, and leaves it to the caller to check <see cref="IsWithinLimit"/>.</summary>
@@ -80,8 +78,8 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
     /// Uses the members of a serialized value as the arguments. The value is passed whole if its members can't be referred to.
     /// </summary>
     public static JobArguments OfJson(byte[] json, string? reserved) => RecordMembers.FindNames(json, reserved) is { } names
-        ? new JobArguments(json, names) { CacheKey = CacheKeyOf(names) }
-        : OfWhole(ObjectOf([(ArgumentNames.PrefixOf(HandlerInputs.WholeValue), json)]), $"$INPUT.{HandlerInputs.WholeValue}");
+        ? new JobArguments(json, names)
+        : OfWhole(Wrap(json), $"$INPUT.{HandlerInputs.WholeValue}");
 
     /// <summary>
     /// Uses the members of a JSON object that already holds named arguments. If its only member is <c>swim-value</c>, the caller has
@@ -94,36 +92,25 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
     public static string DescribeTooLarge(string handler) =>
         $"The arguments of {handler} take more than {BytesMax >> 20} MiB as JSON. Pass an ID, and load the rest in the handler.";
 
-    public static string ReferenceTo(string name) => IsPlain(name) ? $"$INPUT.{name}" : DocumentSyntax.Embed(PathTo(name));
+    public static string ReferenceTo(string name) =>
+        IsPlain(name) ? $"$INPUT.{name}" : DocumentSyntax.Embed($"$INPUT[{DocumentSyntax.Quote(name)}]");
 
-    /// <summary>
-    /// Returns the expression by which the document refers to one of the handler's inputs, for the key of a limit. Unless a whole record is
-    /// needed, it uses the same references as the arguments, so a node that can run the job can resolve it. <paramref name="reserved"/> is
-    /// a member of the input that isn't an argument.
-    /// </summary>
-    public FlowValue ValueOf(int input, bool isWhole, string reserved)
+    /// <summary>Returns the arguments that pass a serialized value whole.</summary>
+    public static byte[] Wrap(byte[] json) => ObjectOf([(ArgumentNames.PrefixOf(HandlerInputs.WholeValue), json)]);
+
+    /// <summary>Returns a JSON object with an additional member, whose name must need no escaping.</summary>
+    public static byte[] With(byte[] json, string name, string valueJson)
     {
-        if (Names is null && isWhole) return new FlowValue.Computed(() => $"$INPUT.transformMap(k, v, k != '{reserved}', v)");
-        if (Names is null)
-            return new FlowValue.Members(
-                References.ToDictionary(static reference => reference.Key, static FlowValue (reference) => MemberOf(reference.Key)));
-        return References[Names[input]]!.GetValue<string>() == OccurrenceReference
-            ? new FlowValue.Computed(static () => OccurrenceTime)
-            : MemberOf(Names[input]);
+        var written = json.AsSpan().Trim(WhiteSpace)[1..^1].Trim(WhiteSpace);
+        return [(byte)'{', .. written, .. Encoding.UTF8.GetBytes($"{(written.IsEmpty ? "" : ",")}\"{name}\":{valueJson}}}")];
     }
 
     /// <summary>Returns the input with an additional member that isn't an argument. The member's name must need no escaping.</summary>
-    public byte[] InputWith(string name, JsonNode value)
-    {
-        var written = input.AsSpan().Trim(WhiteSpace)[1..^1].Trim(WhiteSpace);
-        return [(byte)'{', .. written, .. Encoding.UTF8.GetBytes($"{(written.IsEmpty ? "" : ",")}\"{name}\":{value.ToJsonString()}}}")];
-    }
+    public byte[] InputWith(string name, JsonNode value) => With(input, name, value.ToJsonString());
 
     private static bool IsPlain(string name) => name.Length > 0 && name.All(char.IsAsciiLetter);
 
-    private static string PathTo(string name) => $"$INPUT[{DocumentSyntax.Quote(name)}]";
-
-    private static FlowValue.Computed MemberOf(string name) => new(() => IsPlain(name) ? ReferenceTo(name) : PathTo(name), IsPlain(name));
+    private static bool Fits(byte[] json) => json.Length <= BytesMax || MinimumSizeOf(json) <= BytesMax;
 
     // Returns a lower bound for the size that a node counts, which excludes white space and unnecessary escapes.
     private static long MinimumSizeOf(byte[] json)
@@ -158,8 +145,7 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
                 written.Add((names.Prefixes[index], Write(call, call.Inputs.All[index], values[index], json)));
         }
 
-        var hasOccurrence = written.Count < values.Count;
-        var arguments = new JobArguments(ObjectOf(written), names.Names) { Names = names.Names, CacheKey = hasOccurrence ? null : "" };
+        var arguments = new JobArguments(ObjectOf(written), names.Names);
         for (var index = 0; index < values.Count; index++)
         {
             if (values[index] == JobCall.OccurrencePlaceholder) arguments.References[names.Names[index]] = OccurrenceReference;
@@ -193,11 +179,7 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
             : OfJson(Write(call, call.Inputs.All[0], value, json), reserved);
 
     private static JobArguments OfWhole(byte[] input, string reference) =>
-        new(input, OnlyWhole) { Names = OnlyWhole, References = new JsonObject { [HandlerInputs.WholeValue] = reference } };
-
-    // Returns null if the key is too long, or if a name contains a comma, which would make the key ambiguous.
-    private static string? CacheKeyOf(List<string> names) =>
-        string.Join(",", names) is { Length: <= CacheKeyLengthMax } key && key.AsSpan().Count(',') == names.Count - 1 ? key : null;
+        new(input, OnlyWhole) { References = new JsonObject { [HandlerInputs.WholeValue] = reference } };
 
     private static byte[] Write(HandlerBinding call, ParameterInfo parameter, object? value, ValueJson json)
     {

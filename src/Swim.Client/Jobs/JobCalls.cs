@@ -144,8 +144,9 @@ public static class JobCalls
         SwimClient client, LambdaExpression call, JobOptions? options, IServiceProvider? scope = null)
     {
         options ??= JobOptions.Default;
-        JobDocument.ValidateTime(options, client.Environment.Time);
-        var job = JobDocument.Encode(JobCall.Read(call), options, client.Json.ForHandlers, client.Handlers);
+        JobOptionRules.ValidateTime(options, client.Environment.Time);
+        var read = JobCall.Read(call);
+        var job = JobEncoder.Encode(read, client.Handlers.Find(read.Target), options, client.Json.ForHandlers);
         return client.Environment.Hooks.Apply(job, client.Handlers, scope);
     }
 

@@ -124,7 +124,7 @@ public static class ScheduleCalls
         return CreateSchedule(name, cron, options, WriterOf(job)) with { Call = lambda, WriteCall = WriterOf(new JobOptions()) };
 
         Func<ValueJson, HandlerLookup, Submission> WriterOf(JobOptions run) =>
-            (json, lookup) => JobDocument.Write(call, run, json, lookup, JobDocument.ScheduledAttempts);
+            (json, lookup) => JobEncoder.Write(call, lookup.Find(call.Target), run, json);
     }
 
     private static ScheduleInCode CreateSchedule(

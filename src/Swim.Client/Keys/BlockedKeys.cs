@@ -11,11 +11,11 @@ internal sealed class BlockedKeys
 {
     private readonly Dictionary<(string Namespace, string Key), SwimException> _failures = [];
 
-    public void RecordResult(SubmitWorkflowRequest request, SwimException? failure)
+    public void RecordResult(ISubmitRequest request, SwimException? failure)
     {
         if (failure is { Retryable: true, Code: not CallIds.Ahead } or { Status: StatusCode.DeadlineExceeded })
             _failures.TryAdd(KeyOrder.KeyOf(request), failure);
     }
 
-    public SwimException? FailureOf(SubmitWorkflowRequest request) => _failures.GetValueOrDefault(KeyOrder.KeyOf(request));
+    public SwimException? FailureOf(ISubmitRequest request) => _failures.GetValueOrDefault(KeyOrder.KeyOf(request));
 }

@@ -13,12 +13,11 @@ internal static class KeyOrder
     /// Returns the indexes of the requests for each round. A key is spread over several rounds only if one of its requests satisfies
     /// <paramref name="needsOrder"/>. Its requests are then ordered by <paramref name="rank"/>, and then by index.
     /// </summary>
-    public static List<List<int>> RoundsOf(
-        IReadOnlyList<SubmitWorkflowRequest> requests, Func<SubmitWorkflowRequest, bool> needsOrder,
-        Func<SubmitWorkflowRequest, string>? rank = null)
+    public static List<List<int>> RoundsOf<T>(IReadOnlyList<T> requests, Func<T, bool> needsOrder, Func<T, string>? rank = null)
+        where T : class, ISubmitRequest
     {
         var positions = Enumerable.Range(0, requests.Count).ToList();
-        var keys = requests.Where(needsOrder).Select(KeyOf).ToHashSet();
+        var keys = requests.Where(needsOrder).Select(static request => KeyOf(request)).ToHashSet();
         if (keys.Count == 0) return [positions];
         var roundByIndex = new int[requests.Count];
         foreach (var sameKey in positions.Where(index => keys.Contains(KeyOf(requests[index]))).GroupBy(index => KeyOf(requests[index])))
@@ -31,6 +30,6 @@ internal static class KeyOrder
             .Select(static round => round.ToList())];
     }
 
-    public static (string Namespace, string Key) KeyOf(SubmitWorkflowRequest request) =>
+    public static (string Namespace, string Key) KeyOf(ISubmitRequest request) =>
         (request.Namespace.Length == 0 ? DeclaredSchedules.DefaultNamespace : request.Namespace, request.IdempotencyKey);
 }

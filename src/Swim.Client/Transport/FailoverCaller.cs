@@ -1,7 +1,6 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Microsoft.Extensions.Logging;
-using Swim.Client.Jobs;
 using Swim.Client.Security;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
@@ -255,13 +254,14 @@ internal sealed class FailoverCaller : IDisposable
     public Task<Workflow> GetPageAsync(GetWorkflowRequest request, TimeSpan wait, TimeSpan? timeout, CancellationToken cancel) =>
         CallAsync((invoker, call) => WorkflowsOf(invoker).GetWorkflowAsync(request, call), wait, cancel, timeout);
 
-    /// <summary>Calls <c>SubmitWorkflow</c> with the span's trace context.</summary>
-    public Task<SubmitWorkflowResponse> SubmitAsync(SubmitWorkflowRequest request, SubmissionSpan span, CancellationToken cancel)
+    /// <summary>Calls <c>EnqueueJob</c> or <c>SubmitWorkflow</c> with the span's trace context.</summary>
+    public Task<SubmitWorkflowResponse> SubmitAsync(ISubmitRequest request, SubmissionSpan span, CancellationToken cancel)
     {
         var wait = TimeSpan.FromMilliseconds(Math.Clamp(request.WaitMs, 0, SwimClient.WaitMax.TotalMilliseconds));
         return CallAsync(
-            (invoker, call) =>
-                WorkflowsOf(invoker).SubmitWorkflowAsync(invoker is IAcceptsJobs ? request : request.ToWire(), span.AddTo(call)),
+            (invoker, call) => request is EnqueueJobRequest job
+                ? WorkflowsOf(invoker).EnqueueJobAsync(job, span.Headers.AddTo(call))
+                : WorkflowsOf(invoker).SubmitWorkflowAsync((SubmitWorkflowRequest)request, span.Headers.AddTo(call)),
             wait, cancel);
     }
 

@@ -49,7 +49,7 @@ public sealed class SwimEntity
         {
             // An entity may serve many customers. With the labels of its first caller, erasing that customer would delete it.
             var submission = JobCalls.CreateSubmission(_client, _start, _options);
-            submission.Request.Headers.Remove(Enqueueing.LabelsHeader.Name);
+            submission.Message.Headers.Remove(Enqueueing.LabelsHeader.Name);
             return await submission.StartAsync(_client, cancel).ConfigureAwait(false);
         }
 

@@ -94,11 +94,11 @@ internal sealed record OutboxWriter
         var call = JobCall.Read(lambda, new ArgumentGuard(generated).Guard);
         foreach (var value in call.Values) generated.CheckKeyOf(value);
         KeyText.Validate("concurrency key", "a job", options.ConcurrencyKey);
-        JobDocument.ValidateTime(options, Environment.Time);
+        JobOptionRules.ValidateTime(options, Environment.Time);
         // The delay is converted to an absolute time, so that a late relay doesn't lengthen it.
         if (options is { At: null, After: null, Delay: { } delay } && delay > TimeSpan.Zero && delay <= DocumentSyntax.WaitMax)
             options = options with { At = Environment.Time.GetUtcNow() + delay, Delay = null };
-        Add(db, generated, () => JobDocument.Write(call, options, _json.ForHandlers, Handlers));
+        Add(db, generated, () => JobEncoder.Write(call, Handlers.Find(call.Target), options, _json.ForHandlers));
     }
 
     public void AddFlow<TIn, TOut>(DbContext db, Flow<TIn, TOut> flow, TIn input, FlowOptions options)

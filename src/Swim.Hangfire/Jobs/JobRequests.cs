@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Text;
 using System.Text.Json.Nodes;
 using Hangfire;
 using Hangfire.Common;
@@ -24,6 +25,7 @@ internal static class JobRequests
     private const int LinkAttempts = 60;
 
     private const string LinkKeyPrefix = "hf-link/";
+    private const string KeyPlaceholder = "swim-key-placeholder";
 
     // In Swim, a late success overrides a cancellation unless the task has this argument. A deleted Hangfire job must stay deleted.
     private const string CancellationWinsArgument = "swim-cancellation-wins";
@@ -49,7 +51,8 @@ internal static class JobRequests
         if (Templates.Count > TemplatesMax) Templates.Clear();
         var request = new SubmitWorkflowRequest
         {
-            Job = new EncodedJob(Templates.GetOrAdd(shape, TemplateOf), resource is null ? null : ConcurrencyKeyOf(resource), input),
+            Document = WithLock(Templates.GetOrAdd(shape, TemplateOf), resource),
+            InputJson = Encoding.UTF8.GetString(input),
             Format = "json",
             IdempotencyKey = JobIds.KeyOf(payload.Id),
         };
@@ -65,7 +68,8 @@ internal static class JobRequests
     {
         var request = new SubmitWorkflowRequest
         {
-            Job = new EncodedJob(LinkTemplate, null, StoredJson.InputOf(link, $"{link.Child} after {link.Parent}")),
+            Document = LinkTemplate,
+            InputJson = Encoding.UTF8.GetString(StoredJson.InputOf(link, $"{link.Child} after {link.Parent}")),
             Format = "json",
             IdempotencyKey = $"{LinkKeyPrefix}{link.Child}/{previousLink}",
             After = parentRun ?? "",
@@ -112,6 +116,13 @@ internal static class JobRequests
         ? text
         : string.Concat(text.AsSpan(0, char.IsHighSurrogate(text[length - 2]) ? length - 2 : length - 1), "…");
 
+    private static string WithLock(string template, string? resource)
+    {
+        if (resource is null) return template;
+        var index = template.LastIndexOf(KeyPlaceholder, StringComparison.Ordinal);
+        return string.Concat(template.AsSpan(0, index), ConcurrencyKeyOf(resource), template.AsSpan(index + KeyPlaceholder.Length));
+    }
+
     private static string ConcurrencyKeyOf(string resource) =>
         resource.Length <= NameLengthMax && resource.All(static unit => char.IsAsciiLetterOrDigit(unit) || unit is '.' or '-' or '_' or ':')
             ? $"hf:{resource}"
@@ -122,7 +133,7 @@ internal static class JobRequests
         // Hangfire decides whether and when to retry, so Swim's own policy must never be the limit.
         var task = TaskOf(Tools.OfQueue(shape.Queue), HandlerValidator.AttemptsMax, TimeSpan.Zero);
         task["arguments"]![CancellationWinsArgument] = true;
-        if (shape.HasLock) task["concurrency"] = EncodedJob.KeyPlaceholder;
+        if (shape.HasLock) task["concurrency"] = KeyPlaceholder;
         var wait = shape.IsContinuation ? new JsonObject { ["event"] = Tools.Release }
             : shape.IsDelayed ? new JsonObject { ["time"] = JobArguments.ReferenceTo("swim-due") }
             : null;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Hangfire.Common;
@@ -56,7 +57,8 @@ internal sealed class TimeoutRecords(SecureClient cluster)
         var due = (openUntil > now ? openUntil : now).ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
         var request = new SubmitWorkflowRequest
         {
-            Job = new EncodedJob(Template, null, StoredJson.InputOf(outcome, $"{job.Payload.Id}, {state}", due)),
+            Document = Template,
+            InputJson = Encoding.UTF8.GetString(StoredJson.InputOf(outcome, $"{job.Payload.Id}, {state}", due)),
             Format = "json",
             IdempotencyKey = job.TimeoutSeries + (job.Timeout?.Number ?? 0),
             Labels = { [Tools.TimedOutQueueLabel] = job.Payload.Queue, [Tools.TimedOutRunLabel] = job.Run!.WorkflowId },

@@ -35,7 +35,7 @@ internal sealed class TransactionOutbox(HangfireJobsOptions options, IEnumerable
         if (IsInTransaction) throw new UnsupportedException($"{change} inside a TransactionScope", Alternatives);
     }
 
-    private static Submission ForRow(Submission submission) => submission with { Request = submission.Request.ToWire() };
+    private static Submission ForRow(Submission submission) => submission.AsDocument();
 
     private void Save(Action<IAmbientOutbox> save)
     {

@@ -46,7 +46,7 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
         new(nameof(WorkflowsService.EnqueueJob), job.WaitMs, call => service.EnqueueJob(job, call))
         {
             Trace = job.Traceparent.Length > 0 ? (job.Traceparent, job.Tracestate) : null,
-            OrderKey = job.Key.Length > 0 ? (RequestText.OrDefault(job.Namespace), job.Key) : null,
+            OrderKey = job is { Key.Length: > 0, KeyIsGenerated: false } ? (RequestText.OrDefault(job.Namespace), job.Key) : null,
         };
 
     private async Task<SubmitWorkflowsResponse> ServeAllAsync(int count, IEnumerable<Entry> entries)

@@ -1,14 +1,15 @@
 using Google.Protobuf.Reflection;
 using Swim.Node.Calls;
+using Swim.Node.Serving;
 using Swim.V1;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Converts the job in a <c>CreateSchedule</c> request into the document and input that the schedule stores.</summary>
+/// <summary>Validates the job in a <c>CreateSchedule</c> request.</summary>
 internal static class ScheduledJob
 {
-    /// <summary>Throws an API error if the job is invalid. The caller must have reserved the memory for parsing.</summary>
-    public static SubmitWorkflowRequest Read(CreateScheduleRequest request, long nowMs)
+    /// <summary>Throws an API error if the job is invalid.</summary>
+    public static void Validate(CreateScheduleRequest request, long nowMs)
     {
         if (request is not { Document: "", Format: "", InputJson: "", Documents.Count: 0 })
             throw ApiErrors.Invalid("A schedule with a job cannot also have document, format, input_json or documents. Remove them.");
@@ -20,7 +21,7 @@ internal static class ScheduledJob
                 : $"Set {forbidden.Name} on the schedule, not on its job.");
         }
 
-        return JobRequestReader.Read(job, nowMs).Request.ToWire();
+        JobRequestReader.Validate(job, nowMs);
 
         bool IsSet(FieldDescriptor field) => !Equals(field.Accessor.GetValue(job), field.Accessor.GetValue(new EnqueueJobRequest()));
     }

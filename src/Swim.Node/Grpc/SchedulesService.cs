@@ -139,21 +139,14 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         var submission = new SubmitWorkflowRequest { Document = request.Document, Format = request.Format, InputJson = request.InputJson };
         if (request.Job is { } job)
         {
-            using (await _compiler.ReserveIfLargeAsync([job.ArgumentsJson], context.CancellationToken).ConfigureAwait(false))
-                submission = ScheduledJob.Read(request, NowMs);
+            ScheduledJob.Validate(request, NowMs);
+            submission = await new JobCompiler(node, _compiler).WriteAsync(job, context).ConfigureAwait(false);
         }
 
         submission.Documents.Add(request.Documents);
         submission.Labels.Add(request.Labels);
         submission.Labels["schedule"] = request.Name;
-        try
-        {
-            return await _compiler.CompileAsync(submission, context).ConfigureAwait(false);
-        }
-        catch (RpcException rejection) when (request.Job is not null && JobSubmission.WithoutPositions(rejection) is { } reworded)
-        {
-            throw reworded;
-        }
+        return await _compiler.CompileAsync(submission, context, isJob: request.Job is not null).ConfigureAwait(false);
     }
 
     private static ScheduleCommand CommandOf(string @namespace, string name, ScheduleAction action, ServerCallContext context)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Grpc.Core;
+using Swim.Client;
 using Swim.Client.Keys;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -32,10 +33,12 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
 
     private ChainCalls Chains => field ??= new(node, _core);
 
+    private JobCompiler Jobs => field ??= new(node, _compiler);
+
     public override Task<SubmitWorkflowResponse> SubmitWorkflow(SubmitWorkflowRequest request, ServerCallContext context) =>
         request.WaitMs == 0 ? SubmitAsync(request, context) : SubmitAndWaitAsync(request, context);
 
-    private async Task<SubmitWorkflowResponse> SubmitAndWaitAsync(SubmitWorkflowRequest request, ServerCallContext context)
+    private async Task<SubmitWorkflowResponse> SubmitAndWaitAsync(ISubmitRequest request, ServerCallContext context)
     {
         var response = await SubmitAsync(request, context).ConfigureAwait(false);
         var id = IdOf(response.WorkflowId);
@@ -43,9 +46,13 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         // request, because a request that came over the network belongs to this call alone.
         if (HttpCall.FeatureOf<TransferMonitor>(context) is { } transfer)
         {
-            request.Document = "";
-            request.InputJson = "";
-            request.Documents.Clear();
+            (request as EnqueueJobRequest)?.ArgumentsJson = "";
+            if (request is SubmitWorkflowRequest submit)
+            {
+                (submit.Document, submit.InputJson) = ("", "");
+                submit.Documents.Clear();
+            }
+
             transfer.Release();
         }
 
@@ -54,13 +61,17 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         return response;
     }
 
-    private async Task<SubmitWorkflowResponse> SubmitAsync(SubmitWorkflowRequest request, ServerCallContext context)
+    private async Task<SubmitWorkflowResponse> SubmitAsync(ISubmitRequest request, ServerCallContext context)
     {
         var @namespace = NamespaceOf(request.Namespace, context);
-        Check("idempotency_key", request.IdempotencyKey);
+        var job = request as EnqueueJobRequest;
+        if (job is not null) JobRequestReader.Validate(job, node.NowMs);
+        Check(job is null ? "idempotency_key" : "key", request.IdempotencyKey);
         CheckWait(request.WaitMs);
         var options = JobMapping.OptionsOf(request, ApiCall.Of(context));
-        var (document, definition, inputBytes) = await _compiler.CompileSharedAsync(request, context).ConfigureAwait(false);
+        var aliases = JobMapping.AliasesOf(request.Aliases);
+        var compiled = job is null ? _compiler.CompileSharedAsync((SubmitWorkflowRequest)request, context) : Jobs.CompileAsync(job, context);
+        var (document, definition, inputBytes) = await compiled.ConfigureAwait(false);
         var id = request.IdempotencyKey.Length > 0
             ? WorkflowId.FromKey(@namespace, request.IdempotencyKey, definition, inputBytes)
             : WorkflowId.FromRandom(WorkflowId.PlaceOf(@namespace, node.NewKeyIn(@namespace)), definition, inputBytes);
@@ -68,17 +79,29 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         {
             Options = options,
             IsNewCall = request.CallIsNew || IsNewCallWithoutId(request),
-            Aliases = JobMapping.AliasesOf(request.Aliases),
+            Aliases = job is { HasKeyRule: false } ? [] : aliases,
             EnqueuedBy = JobMapping.OriginOf(request),
-            Trace = document.UsesTrace || NodeSpans.HasListeners ? TraceOf(context) : "",
+            Trace = document.UsesTrace || NodeSpans.HasListeners ? TraceOf(job, context) : "",
         };
         var stored = options is { IsReusable: true } && request.CallId.Length == 0
             ? StoreWithNewCallIdAsync(command, options, context)
             : StoreAsync(command, context);
-        var reply = await stored.ConfigureAwait(false);
+        Submitted reply;
+        try
+        {
+            reply = await stored.ConfigureAwait(false);
+        }
+        catch (RpcException rejection) when (job is { Key.Length: > 0, HasKeyRule: false }
+            && ApiErrors.ErrorOf(rejection) is { Code: SwimErrorCodes.KeyTaken, HasHolder: true } keyTaken)
+        {
+            return await new JobKeyHolder(this, context).FindAsync(job, keyTaken).ConfigureAwait(false);
+        }
 
         // With the Replace policy, the reply has a different content hash if a newer call with the same key has already won.
         var wasSuperseded = options?.Policy == KeyPolicy.Replace && reply.Id.Content != id.Content;
+
+        // A job's due time has already been validated, so its input can't cause a warning.
+        var input = job is null ? inputBytes : [];
         return new SubmitWorkflowResponse
         {
             WorkflowId = reply.Id.ToString(),
@@ -88,13 +111,13 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             SuggestedKey = request.SuggestKey ? node.NewKeyIn(@namespace) : "",
             Warnings =
             {
-                reply.Existing ? [] : wasSuperseded ? [CallIds.OvertakenWarning] : _compiler.Warnings(document, inputBytes, context),
+                reply.Existing ? [] : wasSuperseded ? [CallIds.OvertakenWarning] : _compiler.Warnings(document, input, context),
             },
         };
     }
 
     // Such a call can reuse the key of a cancelled job. It doesn't matter for a generated key, whose command is then shorter.
-    private static bool IsNewCallWithoutId(SubmitWorkflowRequest request) => request is { CallId: "", IdempotencyKey.Length: > 0 }
+    private static bool IsNewCallWithoutId(ISubmitRequest request) => request is { CallId: "", IdempotencyKey.Length: > 0 }
         && (request.KeyIsCustom || !GeneratedKeyFormat.Matches(request.IdempotencyKey));
 
     private Task<Submitted> StoreWithNewCallIdAsync(SubmitCommand command, SubmissionOptions options, ServerCallContext context) =>
@@ -111,22 +134,8 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     public override Task<SubmitWorkflowsResponse> SubmitWorkflows(SubmitWorkflowsRequest request, ServerCallContext context) =>
         new BatchSubmission(node, this, context).SubmitAsync(request);
 
-    public override async Task<SubmitWorkflowResponse> EnqueueJob(EnqueueJobRequest request, ServerCallContext context)
-    {
-        var @namespace = NamespaceOf(request.Namespace, context);
-        CheckWait(request.WaitMs);
-        var response = await new JobSubmission(this, _compiler, context).SubmitAsync(request, node.NowMs).ConfigureAwait(false);
-        if (request.WaitMs == 0) return response;
-        // The wait must not keep other large requests out.
-        if (HttpCall.FeatureOf<TransferMonitor>(context) is { } transfer)
-        {
-            request.ArgumentsJson = "";
-            transfer.Release();
-        }
-
-        response.Ended = await WaitForResultAsync(@namespace, IdOf(response.WorkflowId), request.WaitMs, context).ConfigureAwait(false);
-        return response;
-    }
+    public override Task<SubmitWorkflowResponse> EnqueueJob(EnqueueJobRequest request, ServerCallContext context) =>
+        request.WaitMs == 0 ? SubmitAsync(request, context) : SubmitAndWaitAsync(request, context);
 
     public override Task<SubmitWorkflowsResponse> EnqueueJobs(EnqueueJobsRequest request, ServerCallContext context) =>
         new BatchSubmission(node, this, context).EnqueueAsync(request);
@@ -492,9 +501,9 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     }
 
     // As W3C Trace Context specifies, a malformed parent is ignored, and a state that is too long is dropped.
-    private static string TraceOf(ServerCallContext context)
+    private static string TraceOf(EnqueueJobRequest? job, ServerCallContext context)
     {
-        var (parent, state) = HttpCall.TraceOf(context);
+        var (parent, state) = job is { Traceparent.Length: > 0 } ? (job.Traceparent, job.Tracestate) : HttpCall.TraceOf(context);
         if (!ActivityContext.TryParse(parent, null, out _)) return "";
         var whole = $"{parent} {state}";
         return Encoding.UTF8.GetByteCount(whole) <= SubmitCommand.TraceBytesMax ? whole : parent;

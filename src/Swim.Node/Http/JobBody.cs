@@ -72,8 +72,46 @@ internal static class JobBody
             throw ApiErrors.Invalid($$"""A job must be an object, such as {"handler": "mail:send"}, but this is {{job.Describe()}}.""");
         foreach (var member in job.Members.Where(static member => member.Value.Kind != DocumentKind.Null))
         {
-            if (member.Name == ArgumentsProperty) fields.Set(ArgumentsField, Encoding.UTF8.GetString(CanonicalJson.Write(member.Value)));
+            if (member.Name == ArgumentsProperty) fields.Set(ArgumentsField, TextOf(member.Value));
             else fields.Set(member.Name, member.Value.ToJsonNode());
+        }
+    }
+
+    // Members keep their order, and numbers keep their spelling.
+    private static string TextOf(DocumentNode arguments)
+    {
+        var buffer = CanonicalBuffer.Rent();
+        Write(buffer, arguments);
+        return Encoding.UTF8.GetString(buffer.Finish());
+    }
+
+    private static void Write(CanonicalBuffer buffer, DocumentNode value)
+    {
+        switch (value.Kind)
+        {
+            case DocumentKind.Map:
+                buffer.Open('{');
+                foreach (var member in value.Members)
+                {
+                    buffer.Name(member.Name);
+                    Write(buffer, member.Value);
+                }
+
+                buffer.Close('}');
+                break;
+            case DocumentKind.List:
+                buffer.Open('[');
+                foreach (var item in value.Items)
+                {
+                    buffer.Item();
+                    Write(buffer, item);
+                }
+
+                buffer.Close(']');
+                break;
+            case DocumentKind.Text: buffer.Text(value.Written); break;
+            case DocumentKind.Number: buffer.Raw(value.Written); break;
+            default: buffer.Raw(value.Describe()); break;
         }
     }
 }

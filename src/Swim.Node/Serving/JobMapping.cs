@@ -23,7 +23,7 @@ internal static class JobMapping
     private const int HeaderControlCharactersMax = 1_024;
 
     /// <summary>Returns the options of a submission, or null if it has none.</summary>
-    public static SubmissionOptions? OptionsOf(SubmitWorkflowRequest request, ApiCall? caller)
+    public static SubmissionOptions? OptionsOf(ISubmitRequest request, ApiCall? caller)
     {
         var policy = PolicyOf(request);
         // Replacing stops the job that has the key, whoever enqueued it.
@@ -64,7 +64,7 @@ internal static class JobMapping
         return [.. aliases];
     }
 
-    public static WorkflowId? OriginOf(SubmitWorkflowRequest request)
+    public static WorkflowId? OriginOf(ISubmitRequest request)
     {
         // No handler waits for an outbox row, so its origin matters only for the cancellation of a reusable key.
         if (request is { EnqueuedBy: "" } or { FromOutbox: true, HasKeyRule: false }) return null;
@@ -106,7 +106,7 @@ internal static class JobMapping
             header.Key.Equals(SensitivePaths.Header, StringComparison.OrdinalIgnoreCase);
     }
 
-    private static KeyPolicy PolicyOf(SubmitWorkflowRequest request)
+    private static KeyPolicy PolicyOf(ISubmitRequest request)
     {
         var policy = request.IfKeyExists switch
         {
@@ -131,7 +131,7 @@ internal static class JobMapping
             throw ApiErrors.Invalid("max_delay_ms limits a debounce, so it needs a key and the rule 'replace' in if_key_exists.");
     }
 
-    private static WorkflowId? ParentOf(SubmitWorkflowRequest request)
+    private static WorkflowId? ParentOf(ISubmitRequest request)
     {
         if (request is { After: "", EvenIfCancelled: true })
             throw ApiErrors.Invalid("even_if_cancelled needs after: name the workflow to wait for.");

@@ -66,13 +66,16 @@ internal sealed class ParsedDocumentCache
     private readonly ConcurrentDictionary<Key, Entry> _entries = new();
     private int _totalLength;
 
+    /// <summary>Gets the templates of jobs, which are found by their shape instead of their text.</summary>
+    public JobTemplateCache Jobs { get; } = new();
+
     /// <summary>Returns the cached document, or null if it must be parsed.</summary>
     public ParsedDocument? Find(WorkflowSource source, RunInput input, ClusterSnapshot snapshot) =>
         EntryOf(source, input.IsGiven, snapshot) is { } entry && entry.Questions.AreAnsweredAlikeBy(input) ? entry.Parsed : null;
 
-    /// <summary>Returns the cached document for a parsed input, which is null if there is no input.</summary>
-    public ParsedDocument? Find(WorkflowSource source, DocumentNode? input, ClusterSnapshot snapshot) =>
-        EntryOf(source, input is not null, snapshot) is { } entry && entry.Questions.AreAnsweredAlikeBy(input) ? entry.Parsed : null;
+    /// <summary>Returns the cached document for an input that hasn't been parsed into a tree, or null.</summary>
+    public ParsedDocument? Find(WorkflowSource source, UserJson input, ClusterSnapshot snapshot) =>
+        EntryOf(source, input.IsGiven, snapshot) is { } entry && entry.Questions.AreAnsweredAlikeBy(input) ? entry.Parsed : null;
 
     /// <summary>
     /// Adds a document. <paramref name="input"/> must have recorded what validation inspected, and <paramref name="snapshot"/> must have

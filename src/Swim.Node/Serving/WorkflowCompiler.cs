@@ -1,5 +1,4 @@
 using Grpc.Core;
-using Swim.Client.Jobs;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Node.Calls;
@@ -20,12 +19,15 @@ internal sealed record WorkflowSource(string Document, string Format, IReadOnlyD
     /// <inheritdoc cref="SubmitWorkflowRequest.FromOutbox"/>
     public bool IsFromOutbox { get; init; }
 
+    /// <summary>True if the node has written the document for a job. Errors then have no positions, because the caller never saw it.</summary>
+    public bool IsJob { get; init; }
+
     /// <summary>The number of characters in all the documents, and in the paths of the included documents.</summary>
     public int Length { get; } =
         Document.Length + (Included is { Count: > 0 } ? Included.Sum(static pair => pair.Key.Length + pair.Value.Length) : 0);
 }
 
-/// <summary>A validated workflow, with its definition and input in the canonical form that is stored.</summary>
+/// <summary>A validated workflow, with its canonical definition and its input as they are stored.</summary>
 internal sealed record CompiledWorkflow(ParsedDocument Parsed, byte[] Definition, byte[] Input);
 
 /// <summary>
@@ -47,25 +49,21 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
     private PoolCheck WorkerPools => field ??= worker is null ? _pools : new(node, new HandlerScope(worker.Grants));
 
     /// <summary>
-    /// Returns the same bytes and errors as <see cref="CompileAsync(SubmitWorkflowRequest, ServerCallContext)"/>, but parses only once for
-    /// all submissions that differ only in their labels and concurrency key. The parsed definition in the result may have placeholders for
-    /// those.
+    /// Returns the same bytes and errors as <see cref="CompileAsync(SubmitWorkflowRequest, ServerCallContext, bool)"/>, but parses only once
+    /// for all submissions that differ only in their labels and concurrency key. The parsed definition in the result may have placeholders
+    /// for those.
     /// </summary>
-    public async ValueTask<CompiledWorkflow> CompileSharedAsync(SubmitWorkflowRequest request, ServerCallContext context)
-    {
-        var shared = request.Job is { Template.Length: <= SmallLength } job
-            ? TryShareJobAsync(job, request, context)
-            : TryShareDocumentAsync(request.ToWire(), context);
-        return await shared.ConfigureAwait(false) ?? await CompileAsync(request.ToWire(), context).ConfigureAwait(false);
-    }
+    public async ValueTask<CompiledWorkflow> CompileSharedAsync(SubmitWorkflowRequest request, ServerCallContext context) =>
+        await TryShareAsync(request, context).ConfigureAwait(false) ?? await CompileAsync(request, context).ConfigureAwait(false);
 
     /// <summary>Compiles a submission with its labels and consistency, and checks that the caller may use its tools.</summary>
-    public async ValueTask<CompiledWorkflow> CompileAsync(SubmitWorkflowRequest request, ServerCallContext context)
+    public async ValueTask<CompiledWorkflow> CompileAsync(SubmitWorkflowRequest request, ServerCallContext context, bool isJob = false)
     {
         var consistency = ReadConsistency(request.Consistency);
         var source = new WorkflowSource(request.Document, request.Format, request.Documents, request.InputJson)
         {
             IsFromOutbox = request.FromOutbox,
+            IsJob = isJob,
         };
         var compiled = await CompileAsync(source, Authorize, PoolsFor(context), context.CancellationToken).ConfigureAwait(false);
         return WithinLimit(compiled);
@@ -97,6 +95,19 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
     public ValueTask<CompiledWorkflow> CompileAsync(
         WorkflowSource source, Func<ParsedDocument, ParsedDocument> authorize, CancellationToken cancel) =>
         CompileAsync(source, authorize, WorkerPools, cancel);
+
+    /// <summary>
+    /// Parses the template of a job, and returns whether the result may be cached for all callers. The caller must have reserved the memory
+    /// for parsing.
+    /// </summary>
+    public async Task<(ParsedDocument Parsed, bool IsValidForEveryone)> ReadJobAsync(SubmitWorkflowRequest job, ServerCallContext context)
+    {
+        var source = new WorkflowSource(job.Document, job.Format, Included: null, InputJson: "") { IsJob = true };
+        var pools = PoolsFor(context);
+        var parsed = await ReadAsync(source, InputOf(job.InputJson).ToRunInput(), pools, context.CancellationToken).ConfigureAwait(false);
+        RejectMistakes(source, parsed);
+        return (parsed, pools.IsValidForEveryone(parsed.Definition));
+    }
 
     /// <summary>Parses a document, unless it is cached. The caller must have reserved the memory for parsing.</summary>
     public ValueTask<ParsedDocument> FindOrReadAsync(WorkflowSource source, RunInput input, CancellationToken cancel) =>
@@ -134,22 +145,20 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
         return canUseCached ? WarningsOf(parsed) : pools.Warnings(parsed.Definition, input);
     }
 
-    public static RunInput ReadInput(string json, string field = InputField) => InputOf(Parse(json, field));
+    public static RunInput ReadInput(string json, string field = InputField) => InputOf(json, field).ToRunInput();
 
-    private static RunInput InputOf(DocumentNode? node) => new(node is not null, node?.ToJsonNode());
+    /// <summary>
+    /// Returns the canonical form of a template with a submission's labels and concurrency key, or null if it has no unambiguous position
+    /// for them.
+    /// </summary>
+    public static byte[]? Fill(ParsedDocument template, IReadOnlyDictionary<string, string> submitted, string? key)
+    {
+        if (submitted.Count == 0) return key is null ? template.Canonical : template.Template.Fill([], key);
+        return template.Labelled.Template.Fill(LabelsOf(template.Definition, submitted), key);
+    }
 
-    private static DocumentNode? Parse(string json, string field) =>
-        json.Length == 0 ? null : RootOf(JsonDocumentReader.ReadText(json), field);
-
-    private static DocumentNode RootOf(DocumentReading reading, string field) =>
-        reading.TryGet(out var root, out var error) ? root : throw ToApiError([error with { Message = $"{field}: {error.Message}" }]);
-
-    private static CompiledWorkflow WithinLimit(CompiledWorkflow compiled) =>
-        CanonicalWorkflow.CheckSize(compiled.Definition, compiled.Input) is { } tooLarge
-            ? throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString())
-            : compiled;
-
-    private void RequireGrants(ParsedDocument parsed, ServerCallContext context)
+    /// <summary>Throws unless the caller may use the document's tools.</summary>
+    public void RequireGrants(ParsedDocument parsed, ServerCallContext context)
     {
         if (ApiCall.Of(context) is not { } call) return;
         call.RequireTools(parsed.RequiredGrants);
@@ -158,6 +167,16 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
             call.RequireTools([Grants.PrivateHttp]);
     }
 
+    private static UserJson InputOf(string json, string field = InputField) =>
+        json.Length == 0 ? default
+        : UserJson.TryRead(json, out var input, out var error) ? input
+        : throw ToApiError([error with { Message = $"{field}: {error.Message}" }]);
+
+    private static CompiledWorkflow WithinLimit(CompiledWorkflow compiled) =>
+        CanonicalWorkflow.CheckSize(compiled.Definition, compiled.Input) is { } tooLarge
+            ? throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString())
+            : compiled;
+
     private PoolCheck PoolsFor(ServerCallContext context) =>
         HandlerScope.Of(context) is { IsLimited: true } scope ? new(node, scope) : _pools;
 
@@ -165,9 +184,17 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
         WorkflowSource source, Func<ParsedDocument, ParsedDocument> authorize, PoolCheck pools, CancellationToken cancel)
     {
         using var reservation = await ReserveIfLargeAsync(source, cancel).ConfigureAwait(false);
-        var input = ReadInput(source.InputJson);
+        var input = InputOf(source.InputJson);
         var parsed = authorize(await FindOrReadAsync(source, input, pools, cancel).ConfigureAwait(false));
-        return new CompiledWorkflow(parsed, parsed.Canonical, input.IsGiven ? CanonicalJson.Write(input.Value) : []);
+        return new CompiledWorkflow(parsed, parsed.Canonical, input.Bytes);
+    }
+
+    private async ValueTask<ParsedDocument> FindOrReadAsync(WorkflowSource source, UserJson input, PoolCheck pools, CancellationToken cancel)
+    {
+        var parsed = node.Documents.Find(source, input, node.ClusterSnapshot)
+            ?? await ReadAsync(source, input.ToRunInput(), pools, cancel).ConfigureAwait(false);
+        RejectMistakes(source, parsed);
+        return parsed;
     }
 
     private async ValueTask<ParsedDocument> FindOrReadAsync(
@@ -185,36 +212,20 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
         if (!source.IsFromOutbox && (source.IsStep ? parsed.StepMistakes : parsed.Mistakes) is [_, ..] mistakes) throw ToApiError(mistakes);
     }
 
-    private async ValueTask<CompiledWorkflow?> TryShareJobAsync(EncodedJob job, SubmitWorkflowRequest request, ServerCallContext context)
+    // Parses the document as a template, or takes that from the cache, and fills in the labels and the concurrency key. Returns null if the
+    // submission must be compiled from its original text instead.
+    private async ValueTask<CompiledWorkflow?> TryShareAsync(SubmitWorkflowRequest request, ServerCallContext context)
     {
-        if (job.ConcurrencyKey is { } key && !VaryingParts.IsLiteral(key)) return null;
-        using var reservation = job.Input.Length <= SmallLength
-            ? null
-            : await ReserveAsync(DocumentMemoryQuota.BytesFor(job.Input), context.CancellationToken).ConfigureAwait(false);
-        var input = RootOf(JsonDocumentReader.Read(job.Input), InputField);
-        return await TryFillAsync(job.Template, job.ConcurrencyKey, input, request, context).ConfigureAwait(false);
-    }
-
-    private async ValueTask<CompiledWorkflow?> TryShareDocumentAsync(SubmitWorkflowRequest request, ServerCallContext context)
-    {
-        var source = new WorkflowSource(request.Document, request.Format, request.Documents, request.InputJson);
-        if (request.Consistency.Length > 0 || source.Length > ParsedDocumentCache.LengthMax) return null;
-        using var reservation = await ReserveIfLargeAsync(source, context.CancellationToken).ConfigureAwait(false);
-        var input = Parse(source.InputJson, InputField);
-        var (template, key) = ConcurrencyKeyExtractor.Split(source.Document, source.Format);
-        return await TryFillAsync(template, key, input, request, context).ConfigureAwait(false);
-    }
-
-    // Parses a template, or takes it from the cache, and fills in the labels and the concurrency key. Returns null if the submission must
-    // be compiled from its original text instead.
-    private async ValueTask<CompiledWorkflow?> TryFillAsync(
-        string template, string? key, DocumentNode? input, SubmitWorkflowRequest request, ServerCallContext context)
-    {
+        var original = new WorkflowSource(request.Document, request.Format, request.Documents, request.InputJson);
+        if (request.Consistency.Length > 0 || original.Length > ParsedDocumentCache.LengthMax) return null;
+        using var reservation = await ReserveIfLargeAsync(original, context.CancellationToken).ConfigureAwait(false);
+        var input = InputOf(request.InputJson);
+        var (template, key) = ConcurrencyKeyExtractor.Split(request.Document, request.Format);
         var source = new WorkflowSource(template, request.Format, request.Documents, InputJson: "") { IsFromOutbox = request.FromOutbox };
-        var parsed = node.Documents.Find(source, input, node.ClusterSnapshot);
+        ParsedDocument parsed;
         try
         {
-            parsed ??= await ReadAsync(source, InputOf(input), PoolsFor(context), context.CancellationToken).ConfigureAwait(false);
+            parsed = await FindOrReadAsync(source, input, PoolsFor(context), context.CancellationToken).ConfigureAwait(false);
         }
         catch (RpcException) when (key is not null)
         {
@@ -222,12 +233,9 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
             return null;
         }
 
-        RejectMistakes(source, parsed);
         RequireGrants(parsed, context);
-        var labels = request.Labels.Count == 0 ? [] : LabelsOf(parsed.Definition, request.Labels);
-        if (labels.Length > 0) parsed = parsed.Labelled;
-        var canonical = key is null && labels.Length == 0 ? parsed.Canonical : parsed.Template.Fill(labels, key);
-        return canonical is null ? null : WithinLimit(new(parsed, canonical, input is null ? [] : CanonicalJson.Write(input)));
+        var canonical = Fill(parsed, request.Labels, key);
+        return canonical is null ? null : WithinLimit(new(request.Labels.Count > 0 ? parsed.Labelled : parsed, canonical, input.Bytes));
     }
 
     private async ValueTask<IDisposable?> ReserveIfLargeAsync(WorkflowSource source, CancellationToken cancel) =>
@@ -240,7 +248,8 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
         var snapshot = node.ClusterSnapshot;
         var options = new ReaderOptions { Input = input with { Questions = new InputQuestions() }, IsStep = source.IsStep };
         var reading = await pools.ReadAsync(source.Document, source.Format, source.Included, options, cancel).ConfigureAwait(false);
-        if (!reading.TryGet(out var definition)) throw ToApiError(reading.Errors);
+        if (!reading.TryGet(out var definition))
+            throw ToApiError(source.IsJob ? [.. reading.Errors.Select(static error => error with { Line = 0 })] : reading.Errors);
         var parsed = new ParsedDocument(definition) { Questions = options.Input.Questions };
         // Don't cache a document that is valid only as a step, because a submission with the same text would then be accepted.
         var isOnlyForSteps = source.IsStep

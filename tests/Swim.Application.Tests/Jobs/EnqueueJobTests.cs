@@ -14,7 +14,7 @@ public sealed class EnqueueJobTests
     private static readonly Dictionary<string, string> Pairs = new() { ["team"] = "$INPUT" };
 
     [Fact]
-    public async Task Every_option_stores_what_the_client_stores_apart_from_the_handlers_settings()
+    public async Task Every_option_stores_what_the_client_stores()
     {
         await using var cluster = Clusters.Mailing(out _);
         var parent = (await cluster.Client.EnqueueAsync<Mailer>(m => m.Send(1), new() { Delay = TimeSpan.FromDays(1) })).Id;
@@ -54,21 +54,14 @@ public sealed class EnqueueJobTests
             (request.Handler, request.ArgumentsJson) = ("mail:send", Order);
             request.Aliases.Add("mail:deliver");
             Expression<Action<Mailer>> call = m => m.Send(7, "de", default);
-            var sent = JobCalls.CreateSubmission(cluster.Client, call, options).Finalized(cluster.Client.Environment).Request;
-            var read = Node.Grpc.JobRequestReader.Read(request, Clusters.Start.ToUnixTimeMilliseconds());
-            Assert.Equal(WithoutDocument(sent, options), WithoutDocument(read.Request, options));
+            var sent = (V1.EnqueueJobRequest)JobCalls.CreateSubmission(cluster.Client, call, options).Message;
+            Assert.Equal(WithoutSpelling(request), WithoutSpelling(sent));
 
             // The two jobs get different keys, so that both are stored.
             var fromCode = await cluster.Client.EnqueueAsync(call, options with { Key = options.Key?.ToUpperInvariant() });
             var expected = await StoredAsync(cluster, fromCode.Id, options.Namespace);
             var actual = await StoredAsync(cluster, await EnqueueAsync(cluster, request), options.Namespace);
-            Assert.Equal((expected.InputJson, expected.Headers), (actual.InputJson, actual.Headers));
-            var document = JsonNode.Parse(expected.DocumentJson)!;
-            var task = document["tasks"]!.AsArray()[^1]!.AsObject();
-            (document["$level"], task["use_handler_settings"]) = (6, true);
-            if (options.Attempts is null) task["retry"]!.AsObject().Remove("max_attempts");
-            if (options.Timeout is null) task.Remove("timeout_ms");
-            Assert.True(JsonNode.DeepEquals(document, JsonNode.Parse(actual.DocumentJson)), $"{document}\n{actual.DocumentJson}");
+            Assert.Equal(expected, actual);
         }
     }
 
@@ -167,25 +160,17 @@ public sealed class EnqueueJobTests
     }
 
     [Fact]
-    public async Task Only_the_client_copies_a_handlers_limits_and_its_document_is_unchanged()
+    public async Task No_caller_copies_a_handlers_settings()
     {
         await using var cluster = Clusters.Mailing(out _, static swim => swim.AddTasks<Mirror>());
-        var plain = JobCalls.CreateSubmission(cluster.Client, (Mailer m) => m.Bounce(), null).Request.ToWire();
+
         var fromCode = await cluster.Client.EnqueueAsync<Mirror>(m => m.Limited());
         var id = await EnqueueAsync(cluster, new() { Handler = "mirror:limited", Consistency = "majority" });
 
-        // The ID of a job with a key depends on its document, so a change would break resubmission across versions.
-        Assert.Equal(
-            """{"name":"mail:bounce","tasks":[{"id":"swim-job","tool":"mail:bounce","arguments":{},"retry":{"max_attempts":15,"""
-            + """
-            "backoff_ms":2000,"max_backoff_ms":3600000},"timeout_ms":1800000}],"output":"$OUTPUT[swim-job]"}
-            """,
-            plain.Document);
-        var document = JsonNode.Parse((await StoredAsync(cluster, fromCode.Id)).DocumentJson)!;
-        var task = document["tasks"]![0]!.AsObject();
-        Assert.True(task.Remove("concurrency") && task.Remove("rate"));
-        (document["$level"], task["use_handler_settings"]) = (6, true);
-        Assert.True(JsonNode.DeepEquals(document, JsonNode.Parse((await StoredAsync(cluster, id)).DocumentJson)), $"{document}");
+        const string Expected = """{"$level":6,"consistency":"majority","name":"mirror:limited","output":"$OUTPUT[swim-job]","tasks":["""
+            + """{"id":"swim-job","retry":{"backoff_ms":2000,"max_backoff_ms":3600000},"tool":"mirror:limited","use_handler_settings":true}]}""";
+        Assert.Equal(Expected, (await StoredAsync(cluster, fromCode.Id)).DocumentJson);
+        Assert.Equal(Expected, (await StoredAsync(cluster, id)).DocumentJson);
     }
 
     private static async Task<string> EnqueueAsync(SwimTestCluster cluster, V1.EnqueueJobRequest request) =>
@@ -194,9 +179,13 @@ public sealed class EnqueueJobTests
     private static Task<V1.GetInputResponse> StoredAsync(SwimTestCluster cluster, string id, string @namespace = "") =>
         cluster.Client.GetInputAsync(new() { WorkflowId = id, Namespace = @namespace });
 
-    // A clone has no encoded job. The format, the call ID and a generated key differ without affecting the job.
-    private static V1.SubmitWorkflowRequest WithoutDocument(V1.SubmitWorkflowRequest request, JobOptions options) =>
-        new(request) { Format = "", CallId = "", CallIsNew = false, IdempotencyKey = options.Key is null ? "" : request.IdempotencyKey };
+    // The client sends the arguments without white space, and the aliases only with a key.
+    private static V1.EnqueueJobRequest WithoutSpelling(V1.EnqueueJobRequest request)
+    {
+        var copy = new V1.EnqueueJobRequest(request) { ArgumentsJson = JsonNode.Parse(request.ArgumentsJson)!.ToJsonString() };
+        if (copy.Key.Length == 0) copy.Aliases.Clear();
+        return copy;
+    }
 
     public sealed class Mirror
     {

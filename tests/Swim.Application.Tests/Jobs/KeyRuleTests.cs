@@ -128,8 +128,8 @@ public sealed class KeyRuleTests
 
         var sent = JobCalls.CreateSubmission(cluster.Client, (Mailer m) => m.Send(7), new(), null).Finalized(cluster.Client.Environment);
 
-        var plain = new V1.SubmitWorkflowRequest { Format = "json", IdempotencyKey = sent.Request.IdempotencyKey };
-        Assert.Equal(plain, new V1.SubmitWorkflowRequest(sent.Request) { Document = "", InputJson = "" });
+        var job = (V1.EnqueueJobRequest)sent.Message;
+        Assert.Equal(new() { Handler = "mail:send", ArgumentsJson = job.ArgumentsJson, Key = job.Key, KeyIsGenerated = true }, job);
     }
 
     [Fact]

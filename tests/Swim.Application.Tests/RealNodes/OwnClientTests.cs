@@ -69,7 +69,7 @@ public sealed class OwnClientTests
         }
 
         var results = File.ReadLines(audit).Select(static line => System.Text.Json.JsonElement.Parse(line))
-            .Where(static line => line.GetProperty("method").GetString() == "SubmitWorkflow")
+            .Where(static line => line.GetProperty("method").GetString() is "EnqueueJob" or "SubmitWorkflow")
                 .Select(static line => $"{line.GetProperty("result")}");
         Assert.Equal(["BEGUN", "OK", "BEGUN", "INVALID_ARGUMENT", "BEGUN", "OK"], results);
         File.Delete(audit);

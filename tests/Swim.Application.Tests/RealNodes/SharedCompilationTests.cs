@@ -70,15 +70,35 @@ public sealed class SharedCompilationTests
     }
 
     [Fact]
-    public async Task Jobs_with_different_concurrency_keys_share_a_reading()
+    public async Task Jobs_with_different_values_share_a_reading_and_allocate_little()
     {
         await using var app = await TestApp.NodeAsync(static _ => { });
-        var compiler = new WorkflowCompiler(await app.Web.Services.GetRequiredService<EmbeddedNode>().Parts);
-        var job = JobCalls.CreateSubmission(app.Client, (Mailer m) => m.Send(7), new() { ConcurrencyKey = "tenant-7" });
+        var node = await app.Web.Services.GetRequiredService<EmbeddedNode>().Parts;
+        var (compiler, call) = (new JobCompiler(node, new WorkflowCompiler(node)), new DirectContext(("", ""), default));
+        var readings = new HashSet<ParsedDocument>();
+        var bytes = new List<long>();
 
-        var (read, definition, _) = await compiler.CompileSharedAsync(job.Request, new DirectContext(("", ""), default));
+        for (var index = 1; index <= 100; index++)
+        {
+            var job = new V1.EnqueueJobRequest
+            {
+                Handler = "remote:send",
+                ArgumentsJson = index % 2 == 0 ? """{"order":null}""" : $$"""{"order":{{index}}}""",
+                ConcurrencyKey = $"tenant-{index}",
+                TimeoutMs = index,
+                DelayMs = index,
+                Attempts = index,
+            };
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            var compiling = compiler.CompileAsync(job, call);
+            bytes.Add(GC.GetAllocatedBytesForCurrentThread() - before);
+            var (read, definition, _) = await compiling;
+            readings.Add(read);
+            Assert.Contains($"tenant-{index}", Encoding.UTF8.GetString(definition), StringComparison.Ordinal);
+        }
 
-        Assert.Equal(EncodedJob.KeyPlaceholder, read.Definition.Tasks[0].Scheduling.Limits[0].Key);
-        Assert.Contains("tenant-7", Encoding.UTF8.GetString(definition), StringComparison.Ordinal);
+        // A template is compiled again whenever the node's view of its members changes, which it does just after startup.
+        Assert.InRange(readings.Count, 1, 10);
+        Assert.InRange(bytes.Order().ElementAt(bytes.Count / 2), 1, 16_000);
     }
 }

@@ -28,7 +28,7 @@ public sealed class OtherCallerTests(OtherCallerTests.Application app) : IClassF
 
     private JobPayload Payload => new(_id, MethodCall.Of(Job.FromExpression(() => Record(_id))), DateTime.UtcNow, []);
 
-    private SubmitWorkflowRequest Request => JobRequests.ForJob(Payload, Job.FromExpression(() => Record(_id)), null).Request.ToWire();
+    private SubmitWorkflowRequest Request => JobRequests.ForJob(Payload, Job.FromExpression(() => Record(_id)), null).Request;
 
     public static void Record(string id) => Called[id] = true;
 

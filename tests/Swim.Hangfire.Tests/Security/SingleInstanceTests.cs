@@ -32,7 +32,7 @@ public sealed class SingleInstanceTests
     public async Task What_was_stored_before_tls_is_neither_run_nor_read()
     {
         var (id, job) = (JobIds.New(), Job.FromExpression(() => Work()));
-        var request = JobRequests.ForJob(new JobPayload(id, MethodCall.Of(job), DateTime.UtcNow, []), job, null).Request.ToWire();
+        var request = JobRequests.ForJob(new JobPayload(id, MethodCall.Of(job), DateTime.UtcNow, []), job, null).Request;
         var recurring = StoredJson.InputOf(new RecurringPayload("planted", MethodCall.Of(job), "UTC", null, default), "");
         await using var open = await TestHost.Build(static services => services.AddSwimNode()).StartAsync();
         var workflow = (await open.Swim.SubmitAsync(request)).WorkflowId;

@@ -22,7 +22,8 @@ public sealed class CustomKeyTests
     public void The_client_marks_only_a_users_key(string key, IfKeyExists rule, bool isFromOutbox, bool isMarked)
     {
         using var client = new SwimClient(new SwimClientOptions());
-        var submission = new Submission(new() { IdempotencyKey = key, IfKeyExists = rule }) { HasOutboxKey = isFromOutbox };
+        var request = new SubmitWorkflowRequest { IdempotencyKey = key, IfKeyExists = rule };
+        var submission = new Submission(request) { HasOutboxKey = isFromOutbox };
 
         var finalized = submission.Finalized(client.Environment).Finalized(client.Environment);
 

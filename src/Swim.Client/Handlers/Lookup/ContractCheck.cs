@@ -26,8 +26,8 @@ internal static class ContractCheck
         {
             var type = contract.Method.DeclaringType!;
             var known = contract.MergedWith(TaskAnnotation.AllOf(type, contract.Method));
-            if (CallerSettingsOf(handler.Settings).Except(CallerSettingsOf(known)).ToList() is [_, ..] missing)
-                RegistrationLog.SettingsNotInContract(log, handlerName, string.Join(" and ", missing), TypeNames.Of(type));
+            if (handler.Settings.NeedsMajority && !known.NeedsMajority)
+                RegistrationLog.SettingsNotInContract(log, handlerName, nameof(known.NeedsMajority), TypeNames.Of(type));
             if (type.IsInterface && handler.Owner.Suffix is null && serviceClasses.ClassOf(type) is { } service
                 && service != handler.ConcreteType)
             {
@@ -40,12 +40,4 @@ internal static class ContractCheck
 
     private static bool HaveSameName(ParameterInfo first, ParameterInfo second) =>
         string.Equals(first.Name, second.Name, StringComparison.OrdinalIgnoreCase);
-
-    // The settings that a caller decides when it stores a job. The worker declares the others.
-    private static IEnumerable<string> CallerSettingsOf(SwimTaskAttribute task)
-    {
-        if (task.HasAttempts) yield return nameof(task.Attempts);
-        if (task.Timeout is not null) yield return nameof(task.Timeout);
-        if (task.NeedsMajority) yield return nameof(task.NeedsMajority);
-    }
 }

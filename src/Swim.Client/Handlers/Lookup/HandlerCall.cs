@@ -76,8 +76,6 @@ internal sealed class HandlerCall
 /// </param>
 internal sealed record HandlerBinding(SwimTaskAttribute Task, HandlerInputs Inputs, bool IsLocal)
 {
-    public Jobs.JobTemplateCache Templates { get; } = new();
-
     public required HandlerMarks Marks { get; init; }
 
     /// <summary>

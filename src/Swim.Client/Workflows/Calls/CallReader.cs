@@ -15,6 +15,9 @@ namespace Swim.Client.Workflows.Calls;
 /// </summary>
 internal sealed record StepCall(SwimTaskAttribute Task, HandlerInputs? Inputs, JobArguments Arguments, UndoCall? Undo)
 {
+    /// <summary>Gets whether the lambda calls a handler that this application doesn't have.</summary>
+    public bool IsRemote { get; init; }
+
     /// <summary>Gets the function that writes the document of a typed flow, or null for any other call.</summary>
     public Func<StepOptions, string>? WriteFlow { get; init; }
 
@@ -44,7 +47,7 @@ internal sealed class CallReader(HandlerTable handlers, StepTable steps, Func<Ha
             throw new ArgumentException($"{call.Target} returns a TaskResult. Let it return a value, and make the further calls here.");
         Marks.Add(handler.Marks);
         var arguments = JobArguments.OfAnySize(handler, call.Values, Json, StepDocument.ExtraMember);
-        return new StepCall(handler.Task, handler.Inputs, arguments, undo is null ? null : ReadUndo(undo));
+        return new StepCall(handler.Task, handler.Inputs, arguments, undo is null ? null : ReadUndo(undo)) { IsRemote = !handler.IsLocal };
     }
 
     public StepCall Read(string tool, object? arguments)

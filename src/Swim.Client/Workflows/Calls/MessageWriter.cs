@@ -80,7 +80,7 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
     public StepMessage Enqueue(LambdaExpression call, JobOptions options)
     {
         var (request, method) = Submit(call, options);
-        if (JobDocument.FindTimeError(options, steps.Draft.Time) is { } error && !WasEnqueuedFor(options.At.GetValueOrDefault()))
+        if (JobOptionRules.FindTimeError(options, steps.Draft.Time) is { } error && !WasEnqueuedFor(options.At.GetValueOrDefault()))
             throw new InvalidValueException(method.Name, error);
         var json = request.InputJson;
         request.InputJson = "";
@@ -100,7 +100,7 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
         { After: { } id } when !JobRelations.IsId(id) => "After must be the ID of a job, which has 32 hexadecimal digits.",
         { ConcurrencyKey: { } key } when DocumentSyntax.AsLiteral(key).Length > ConcurrencyKeyLengthMax =>
             $"ConcurrencyKey can have up to {ConcurrencyKeyLengthMax} characters. Shorten it.",
-        _ => JobDocument.FindOptionsError(new JobOptions { Delay = options.Delay, ConcurrencyKey = options.ConcurrencyKey })
+        _ => JobOptionRules.CSharp.FindError(new JobOptions { Delay = options.Delay, ConcurrencyKey = options.ConcurrencyKey })
             ?? Syntax.LabelRules.FindError(options.Labels?.ToArray(), static name => RunLimits.Truncate(name, NameLengthMax)),
     };
 
@@ -126,7 +126,7 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
         if (FindValueError(options) is { } error) throw new InvalidValueException(name, error);
         try
         {
-            return JobDocument.Encode(call, handler, options, steps.Json);
+            return JobEncoder.Write(call, handler, options, steps.Json);
         }
         catch (ArgumentException invalid) when (invalid.Message.StartsWith(JobArguments.DescribeTooLarge(name), StringComparison.Ordinal))
         {
@@ -151,7 +151,7 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
         var call = JobCall.Read(lambda);
         var handler = environment.Find(call.Target, scheduler);
         var job = Encode(call, handler, options);
-        var request = job.Request.ToWire();
+        var request = job.Request;
         steps.Marks.Add(handler.Marks);
         CopyHeaders(job, request, handler.Task.Name);
         request.KeyIsCustom = options is { Key: { } key, IfKeyExists: KeyRule.Once } && Syntax.GeneratedKeyFormat.Matches(key);

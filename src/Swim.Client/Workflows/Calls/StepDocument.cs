@@ -87,20 +87,19 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
             MaxBackoff = options.MaxBackoff,
             Timeout = options.Timeout,
         };
-        if ((JobDocument.FindOptionsError(job) ?? FindOptionsError(options)) is { } error) throw new ArgumentException(error);
+        if (call.IsRemote) job = JobEncoder.WithSettingsOf(call.Task, job);
+        if (options.AtMostOnce && !call.Task.HasAttempts) job = job with { Attempts = job.Attempts ?? 1 };
+        if ((JobOptionRules.CSharp.FindError(job) ?? FindOptionsError(options)) is { } error) throw new ArgumentException(error);
         ValidateCallTimeout(nameof(options.TotalTimeout), options.TotalTimeout);
         var task = new JsonObject { ["id"] = TaskId, ["tool"] = call.Task.Name, ["arguments"] = call.Arguments.References };
-        var declared = call.Inputs is { } inputs ? HandlerLimit.Of(call.Task, inputs, json) : null;
-        JobDocument.AddAttempts(task, job, call.Task, options.AtMostOnce ? 1 : JobDocument.DefaultAttempts)
+        JobDocument.UseHandlerSettings(task, job)
             .With("at_most_once", options.AtMostOnce ? true : null)
             .With("priority", DocumentSyntax.Of(options.Priority))
-            .With("concurrency", ListOf(
-                declared?.WriteConcurrency(InputOf, isStep: true), options.Concurrency is { } max ? LimitOf(max) : null))
+            .With("concurrency", options.Concurrency is { } max ? ListOf(LimitOf(max)) : null)
             .With("rate", options.Rate is var (count, period) ? ListOf(LimitOf($"{count}/{(int)period.TotalSeconds}s")) : null)
             .With("circuit_breaker", options.CircuitBreaker is { } name
                 ? new JsonObject { ["category"] = DocumentSyntax.AsLiteral(name) }
                 : null);
-        declared?.AddStartRules(task, InputOf, isStep: true);
         AddPolicy(task["retry"]!.AsObject());
         return task;
     }
@@ -122,8 +121,7 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
         _ => null,
     };
 
-    private static JsonArray? ListOf(params JsonObject?[] limits) =>
-        limits.OfType<JsonNode>().ToArray() is [_, ..] present ? new JsonArray(present) : null;
+    private static JsonArray? ListOf(JsonObject? limit) => limit is null ? null : new JsonArray(limit);
 
     private static bool IsConstant(FlowValue value) => value switch
     {
@@ -143,8 +141,6 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
         .With("policy", DocumentSyntax.Of(options.BackoffPolicy))
         .With("jitter", options.JitterPercent > 0 ? $"{options.JitterPercent}%" : null)
         .With("non_retryable", options.NonRetryable is [_, ..] codes ? new JsonArray([.. codes.Select(code => (JsonNode)code)]) : null);
-
-    private FlowValue InputOf(int index, bool isWhole) => call.Arguments.ValueOf(index, isWhole, ExtraMember);
 
     private JsonObject LimitOf(JsonNode max) =>
         new()

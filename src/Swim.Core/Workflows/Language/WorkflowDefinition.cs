@@ -69,8 +69,8 @@ internal sealed record WorkflowDefinition(
     internal bool IsDelayed { get; init; }
 
     /// <summary>
-    /// The definition that this one was copied from, which differs only in its labels and one concurrency key. It is null if this
-    /// definition isn't such a copy. To save memory, derived data such as indexes is computed only once, in the shared definition.
+    /// The definition that this one was copied from, which differs only in its labels, one concurrency key and a job's own settings. It is
+    /// null if this definition isn't such a copy. To save memory, derived data such as indexes is computed only in the shared definition.
     /// </summary>
     internal WorkflowDefinition? Shared { get; init; }
 

@@ -1,7 +1,6 @@
 using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
-using Swim.Client.Jobs;
 using Swim.Core.Workflows;
 using Swim.Node.Grpc;
 using Swim.Node.Security.Access;
@@ -12,8 +11,10 @@ namespace Swim.Node.Api.Local;
 /// <summary>Lets a gRPC client call the services of a node in its own process, without a socket.</summary>
 /// <param name="node">The node whose services are called.</param>
 /// <param name="closed">A token that cancels all calls in progress when the client is disposed.</param>
-internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : CallInvoker, IAcceptsJobs
+internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : CallInvoker
 {
+    private const int InlineArgumentsMax = 1_024;
+
     public static readonly Task<Metadata> NoHeaders = Task.FromResult(Metadata.Empty);
 
     public IApiNode Node => node;
@@ -35,7 +36,7 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
 
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        (AsyncUnaryCall<TResponse>?)CallDirectly(method, options, request) ?? CallWithCopy<TResponse>(method, options, ToWire(request));
+        (AsyncUnaryCall<TResponse>?)CallDirectly(method, options, request) ?? CallWithCopy<TResponse>(method, options, (IMessage)request);
 
     public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
@@ -65,11 +66,15 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
         {
             _ when Visitor is not null || node.ApplicationGate is not null => null,
             _ when options.Headers?.Get(SensitivePaths.MaskingHeader) is not null => null,
+            V1.EnqueueJobRequest job when IsEligible(job) =>
+                new DirectCall(this, method.FullName, options) { Size = job.ArgumentsJson.Length }
+                    .Start(Workflows.EnqueueJob, job, job.WaitMs),
+            V1.EnqueueJobsRequest batch when batch.Jobs.All(IsEligible) =>
+                new DirectCall(this, method.FullName, options) { Size = batch.CalculateSize() }.Start(Workflows.EnqueueJobs, batch, waitMs: 0),
             V1.SubmitWorkflowRequest submit when method.Name == nameof(WorkflowsService.SubmitWorkflow) && DirectCall.IsEligible(submit) =>
-                new DirectCall(this, method.FullName, options) { Size = submit.Size }
-                    .Start(Workflows.SubmitWorkflow, submit, submit.WaitMs),
+                new DirectCall(this, method.FullName, options).Start(Workflows.SubmitWorkflow, submit, submit.WaitMs),
             V1.SubmitWorkflowsRequest batch when batch.Entries.All(DirectCall.IsEligible) =>
-                new DirectCall(this, method.FullName, options) { Size = batch.Entries.Sum(static entry => entry.Request?.Size ?? 0L) }
+                new DirectCall(this, method.FullName, options) { Size = batch.CalculateSize() }
                     .Start(Workflows.SubmitWorkflows, batch, waitMs: 0),
             V1.GetWorkflowRequest get when method.Name == nameof(WorkflowsService.GetWorkflow) && DirectCall.IsEligible(get) =>
                 new DirectCall(this, method.FullName, options).Start(Workflows.GetWorkflow, get, get.WaitMs),
@@ -94,12 +99,9 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
     private LocalCall CreateCall(IMethod method, CallOptions options) =>
         new(node, method, options, closed) { OnCallFinished = OnCallFinished, Visitor = Visitor, IsInApplication = IsInApplication };
 
-    private static IMessage ToWire(object request) => request switch
-    {
-        V1.SubmitWorkflowRequest submit => submit.ToWire(),
-        V1.SubmitWorkflowsRequest batch => batch.ToWire(),
-        _ => (IMessage)request,
-    };
+    // A job's arguments can have any size and content, because the node converts them to UTF-8 exactly as serialization would.
+    private static bool IsEligible(V1.EnqueueJobRequest job) =>
+        DirectCall.IsEligible(job.ArgumentsJson.Length <= InlineArgumentsMax ? job : new V1.EnqueueJobRequest(job) { ArgumentsJson = "" });
 
     private static NotSupportedException NotUsed(IMethod method) => new($"The client does not call {method.Name} in this way.");
 

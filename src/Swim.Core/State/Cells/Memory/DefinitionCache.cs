@@ -6,8 +6,8 @@ namespace Swim.Core.State;
 
 /// <summary>
 /// Caches parsed workflow definitions by their canonical bytes, so that workflows with the same document share one definition. The oldest
-/// definition is evicted first, and workflows that use it keep their reference. Documents that differ only in their labels and a
-/// concurrency key are variants, which share most of one parsed definition.
+/// definition is evicted first, and workflows that use it keep their reference. Documents that differ only in their labels, a
+/// concurrency key and a job's own settings are variants, which share most of one parsed definition.
 /// </summary>
 internal sealed class DefinitionCache(int level = ClusterVersion.Latest, long bytesMax = DefinitionCache.BytesMax)
 {
@@ -28,6 +28,7 @@ internal sealed class DefinitionCache(int level = ClusterVersion.Latest, long by
 
     private readonly Dictionary<ulong, CachedDefinition> _byHash = [];
     private readonly Queue<ulong> _evictionOrder = [];
+    private readonly ArrayBufferWriter<byte> _withDefaultSettings = new();
     private readonly ArrayBufferWriter<byte> _sharedPart = new();
 
     // Variants are cached separately, because most occur only once and would evict the definitions that they share.
@@ -50,15 +51,22 @@ internal sealed class DefinitionCache(int level = ClusterVersion.Latest, long by
 
     private WorkflowDefinition? ParseVariant(ulong hash, ReadOnlyMemory<byte> canonical)
     {
+        if (canonical.Length > VariantBytesMax) return null;
+        _withDefaultSettings.ResetWrittenCount();
         _sharedPart.ResetWrittenCount();
-        if (canonical.Length > VariantBytesMax || DefinitionVariant.Extract(canonical.Span, _sharedPart) is not { } variant) return null;
-        var part = _sharedPart.WrittenSpan;
+        var settings = JobSettings.Extract(canonical.Span, _withDefaultSettings);
+        var part = settings is null ? canonical.Span : _withDefaultSettings.WrittenSpan;
+        var variant = DefinitionVariant.Extract(part, _sharedPart);
+        if (variant is not null) part = _sharedPart.WrittenSpan;
+        else if (settings is null) return null;
         var partHash = StableHash.Of(part);
 
         // If the document has no varying parts, it is its own shared part and isn't a variant.
         if (partHash == hash) return null;
         var shared = _byHash.TryGetValue(partHash, out var cached) ? VerifyOrParse(cached, part) : ParseAndCache(partHash, part.ToArray());
-        if (variant.ApplyTo(shared) is not { } definition) return null;
+        var definition = variant is { } labelsAndKey ? labelsAndKey.ApplyTo(shared) : shared;
+        if (definition is not null && settings is { } own) definition = own.ApplyTo(definition);
+        if (definition is null) return null;
         if (_variantByHash.Count >= CountMax || _variantBytes + canonical.Length > bytesMax) DropVariants();
         _variantByHash[hash] = new CachedDefinition(canonical, definition);
         _variantBytes += canonical.Length;

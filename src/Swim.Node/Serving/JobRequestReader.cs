@@ -1,27 +1,24 @@
-using System.Text;
-using System.Text.RegularExpressions;
+using System.Globalization;
+using Grpc.Core;
 using Swim.Client;
 using Swim.Client.Jobs;
-using Swim.Client.Workflows;
 using Swim.Core.Workflows;
 using Swim.Node.Calls;
-using Swim.Node.Serving;
 using Swim.V1;
 
-namespace Swim.Node.Grpc;
+namespace Swim.Node.Serving;
 
 /// <summary>
-/// Converts an <c>EnqueueJob</c> request into a submission. The C# client's <see cref="JobDocument"/> validates the options and writes the
-/// document, so that a job has the same defaults in every language.
+/// Validates an <c>EnqueueJob</c> request. Its options follow the same <see cref="JobOptionRules"/> as those of the C# client. Failures are
+/// thrown as API errors.
 /// </summary>
-internal static partial class JobRequestReader
+internal static class JobRequestReader
 {
     // Longer than any option may be, and short enough for a TimeSpan.
-    private const long DurationMsMax = 100_000 * TimeSpan.MillisecondsPerDay;
+    private const long DurationMsMax = 10_000_000 * TimeSpan.MillisecondsPerDay;
 
-    // The years 2001 to 2286, in seconds since 1970.
+    // The year 2001, in seconds since 1970.
     private const long LikelySecondsMin = 1_000_000_000;
-    private const long LikelySecondsMax = 10_000_000_000;
 
     // The names in the client's messages, with their equivalents in the API.
     private static readonly Dictionary<string, string> ApiNames = new()
@@ -43,8 +40,11 @@ internal static partial class JobRequestReader
         ["FindAsync"] = "FindWorkflow",
     };
 
-    /// <summary>Throws an API error if the request is invalid. The caller must have reserved the memory for parsing.</summary>
-    public static Submission Read(EnqueueJobRequest request, long nowMs)
+    private static readonly JobOptionRules Rules =
+        new(static name => ApiNames[name], static time => (time.Ticks / TimeSpan.TicksPerMillisecond).ToString(CultureInfo.InvariantCulture));
+
+    /// <summary>Validates the handler and the options, but not the arguments.</summary>
+    public static void Validate(EnqueueJobRequest request, long nowMs)
     {
         if (request.AtUnixMs > nowMs + (long)WorkflowLimits.WaitMax.TotalMilliseconds)
         {
@@ -52,37 +52,40 @@ internal static partial class JobRequestReader
                 + $"{WorkflowLimits.WaitMax.Days} days. Specify the milliseconds since 1970.");
         }
 
-        var job = Encode(request);
+        ValidateHandler(request);
+        if (Rules.FindError(OptionsOf(request), request.IsWorkflow) is { } error) throw ApiErrors.Invalid(error);
         if (request is { CallId.Length: > 0, Key: "" }) throw ApiErrors.Invalid("call_id needs a key. Set the job key, or omit call_id.");
         if (request.ConcurrencyKey.Length > SchedulingReader.KeyLengthMax)
             throw ApiErrors.Invalid($"concurrency_key can have up to {SchedulingReader.KeyLengthMax} characters. Shorten it.");
-        var submission = job.Request;
-        submission.Headers.Add(request.Headers);
-        submission.FailureHandler = request.FailureHandler;
-        submission.EnqueuedBy = request.EnqueuedBy;
-        submission.CallId = request.CallId;
-        submission.CallIsNew = request.CallIsNew;
-        submission.Ack = request.Ack;
-        submission.KeyIsCustom = job.HasBusinessKey && !request.KeyIsGenerated && GeneratedKeyFormat.Matches(request.Key);
-        return job;
     }
 
-    private static Submission Encode(EnqueueJobRequest request)
+    /// <summary>Returns the arguments as they are stored. The caller must have reserved the memory for parsing.</summary>
+    public static byte[] ArgumentsOf(EnqueueJobRequest job)
     {
-        var (target, arguments, options) = (TargetOf(request), ArgumentsOf(request.ArgumentsJson), OptionsOf(request));
-        try
+        if (!UserJson.TryRead(string.IsNullOrWhiteSpace(job.ArgumentsJson) ? "{}" : job.ArgumentsJson, out var json, out var error))
+            throw InvalidArguments(error);
+        return json.Bytes[0] switch
         {
-            return JobDocument.Encode(target, arguments, options);
-        }
-        catch (ArgumentException invalid)
-        {
-            // A message about StepOptions is advice for the author of the C# method.
-            var isAboutCode = invalid.Message.Contains(nameof(StepOptions), StringComparison.Ordinal);
-            throw ApiErrors.Invalid(isAboutCode ? invalid.Message : WithApiDurations(WithApiNames(invalid.Message), request));
-        }
+            (byte)'{' => WithinLimit(job, json.Bytes),
+            (byte)'n' => [.. "{}"u8],
+            _ => throw ApiErrors.Invalid($"The arguments must be a JSON object, but they are {json.Outline(0)!.Describe()}. "
+                + "Name each argument, as in {\"orderId\": 7}."),
+        };
     }
 
-    private static JobTarget TargetOf(EnqueueJobRequest request)
+    /// <summary>Wraps a job's arguments as one value, and validates them again, because they become deeper and larger.</summary>
+    public static byte[] Wrap(EnqueueJobRequest job, byte[] arguments) =>
+        UserJson.TryRead(JobArguments.Wrap(arguments), out var json, out var error)
+            ? WithinLimit(job, json.Bytes)
+            : throw InvalidArguments(error);
+
+    private static byte[] WithinLimit(EnqueueJobRequest job, byte[] arguments) =>
+        arguments.Length <= WorkflowLimits.ArgumentsBytesMax ? arguments : throw ApiErrors.Invalid(JobArguments.DescribeTooLarge(job.Handler));
+
+    private static RpcException InvalidArguments(DocumentError error) =>
+        ApiErrors.Invalid($"arguments_json{(error.Line == 0 ? "" : $", line {error.Line}, column {error.Column}")}: {error.Message}");
+
+    private static void ValidateHandler(EnqueueJobRequest request)
     {
         if (request.Handler.Length == 0) throw ApiErrors.Invalid("handler is missing. Specify the handler's name, such as mail:send.");
         if (!WorkerTool.Is(request.Handler))
@@ -91,38 +94,14 @@ internal static partial class JobRequestReader
                 + "mail:send. To run a built-in tool, submit a workflow document.");
         }
 
-        var isWorkflow = request.Handler.StartsWith(SwimWorkflowAttribute.Prefix, StringComparison.Ordinal);
-        var needsMajority = request.Consistency.ToUpperInvariant() switch
-        {
-            "" or "ANY" => false,
-            "MAJORITY" when isWorkflow => throw ApiErrors.Invalid("A workflow method cannot have the consistency 'majority'. Omit it."),
-            "MAJORITY" => true,
-            _ => throw ApiErrors.Invalid($"'{DocumentPath.Shorten(request.Consistency)}' is not a consistency: use any or majority."),
-        };
-        return new JobTarget(request.Handler, JobMapping.AliasesOf(request.Aliases), isWorkflow, needsMajority);
-    }
-
-    private static byte[] ArgumentsOf(string json)
-    {
-        var utf8 = Encoding.UTF8.GetBytes(string.IsNullOrWhiteSpace(json) ? "{}" : json.TrimStart('\uFEFF'));
-        if (!JsonDocumentReader.Read(utf8).TryGet(out var root, out var error))
-        {
-            var position = error.Line == 0 ? "" : $", line {error.Line}, column {error.Column}";
-            throw ApiErrors.Invalid($"arguments_json{position}: {error.Message}");
-        }
-
-        return root.Kind switch
-        {
-            DocumentKind.Map => utf8,
-            DocumentKind.Null => [.. "{}"u8],
-            _ => throw ApiErrors.Invalid(
-                $"The arguments must be a JSON object, but they are {root.Describe()}. Name each argument, as in {{\"orderId\": 7}}."),
-        };
+        if (request is { NeedsMajority: true, IsWorkflow: true })
+            throw ApiErrors.Invalid("A workflow method cannot have the consistency 'majority'. Omit it.");
+        if (request is { NeedsMajority: false, Consistency: [_, ..] other } && !other.Equals("any", StringComparison.OrdinalIgnoreCase))
+            throw ApiErrors.Invalid($"'{DocumentPath.Shorten(other)}' is not a consistency: use any or majority.");
     }
 
     private static JobOptions OptionsOf(EnqueueJobRequest request) => new()
     {
-        Namespace = request.Namespace,
         Key = NullIfEmpty(request.Key),
         IfKeyExists = RuleOf(request.IfKeyExists),
         Delay = DurationUnlessZero(request.DelayMs),
@@ -131,7 +110,6 @@ internal static partial class JobRequestReader
         After = NullIfEmpty(request.After),
         EvenIfFailed = request.EvenIfFailed,
         EvenIfCancelled = request.EvenIfCancelled,
-        Labels = request.Labels,
         Priority = PriorityOf(request.Priority),
         Attempts = request.Attempts == 0 ? null : request.Attempts,
         Backoff = request.HasBackoffMs ? DurationOf(request.BackoffMs) : null,
@@ -156,7 +134,7 @@ internal static partial class JobRequestReader
 
     private static DateTimeOffset? TimeOf(long unixMs) =>
         unixMs == 0 ? null
-        : unixMs is >= LikelySecondsMin and < LikelySecondsMax
+        : unixMs is >= LikelySecondsMin and < JobEncoder.LikelySecondsMax
             ? throw ApiErrors.Invalid($"at_unix_ms ({unixMs}) is in 1970, so it is probably in seconds. Specify milliseconds.")
         : DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(0, unixMs));
 
@@ -165,21 +143,4 @@ internal static partial class JobRequestReader
     private static TimeSpan DurationOf(long ms) => TimeSpan.FromMilliseconds(Math.Clamp(ms, -DurationMsMax, DurationMsMax));
 
     private static string? NullIfEmpty(string text) => text.Length == 0 ? null : text;
-
-    private static string WithApiNames(string message) =>
-        CSharpName().Replace(message, static name => ApiNames.GetValueOrDefault(name.Value, name.Value));
-
-    // The client shows a duration as a TimeSpan, which isn't what the caller has sent.
-    private static string WithApiDurations(string message, EnqueueJobRequest request) => DurationField().Replace(message, match =>
-    {
-        var field = match.Groups["field"].Value;
-        return FormattableString.Invariant($"{field} ({EnqueueJobRequest.Descriptor.FindFieldByName(field).Accessor.GetValue(request)})");
-    });
-
-    [GeneratedRegex(@"\b(?<field>delay_ms|max_delay_ms|backoff_ms|max_backoff_ms|timeout_ms) \([-\d.:]+\)")]
-    private static partial Regex DurationField();
-
-    // A word after a colon or a quote is part of the caller's own text, such as a handler's name.
-    [GeneratedRegex(@"(?<![\w:'])[A-Z]\w+(\.[A-Z]\w+)?")]
-    private static partial Regex CSharpName();
 }

@@ -1,0 +1,92 @@
+using System.Text;
+using System.Text.Json;
+using Grpc.Core;
+using Swim.Client.Jobs;
+using Swim.Core.Workflows;
+using Swim.V1;
+
+namespace Swim.Node.Serving;
+
+/// <summary>
+/// Converts an <c>EnqueueJob</c> request into the definition and the input that are stored. It compiles one template for each handler and
+/// shape, and puts each job's own settings, labels and concurrency key into a copy. The result is exactly that of compiling the job's
+/// <see cref="JobDocument"/>.
+/// </summary>
+internal sealed class JobCompiler(IApiNode node, WorkflowCompiler compiler)
+{
+    // The limit for the names of a job's arguments together. A job with more isn't cached, because its names are probably data.
+    private const int NameBytesMax = 4_096;
+
+    /// <summary>Compiles a request that <see cref="JobRequestReader.Validate"/> has accepted. Failures are thrown as API errors.</summary>
+    public async ValueTask<CompiledWorkflow> CompileAsync(EnqueueJobRequest job, ServerCallContext context)
+    {
+        var isLiteral = job.ConcurrencyKey.Length == 0 || VaryingParts.IsLiteral(job.ConcurrencyKey);
+        if (isLiteral && await TryFillAsync(job, context).ConfigureAwait(false) is { } filled) return filled;
+        return await compiler.CompileAsync(await WriteAsync(job, context).ConfigureAwait(false), context, isJob: true).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the request that submits a valid job as a document.</summary>
+    public async ValueTask<SubmitWorkflowRequest> WriteAsync(EnqueueJobRequest job, ServerCallContext context)
+    {
+        using var reservation = await compiler.ReserveIfLargeAsync([job.ArgumentsJson], context.CancellationToken).ConfigureAwait(false);
+        var arguments = JobArguments.OfNamed(JobRequestReader.ArgumentsOf(job), JobDocument.ReservedMemberOf(job));
+        return JobDocument.Write(job, arguments);
+    }
+
+    // Returns the names of an object's members, each with its quotes, or null if they are too long.
+    private static string? NamesOf(byte[] arguments)
+    {
+        Span<byte> names = stackalloc byte[Math.Min(arguments.Length, NameBytesMax)];
+        var length = 0;
+        var reader = new Utf8JsonReader(arguments);
+        for (reader.Read(); reader.Read() && reader.TokenType == JsonTokenType.PropertyName; reader.Skip())
+        {
+            var name = arguments.AsSpan((int)reader.TokenStartIndex, reader.ValueSpan.Length + 2);
+            if (!name.TryCopyTo(names[length..])) return null;
+            length += name.Length;
+        }
+
+        return Encoding.UTF8.GetString(names[..length]);
+    }
+
+    private static JobSettings SettingsOf(EnqueueJobRequest job)
+    {
+        var (backoff, maxBackoff) = JobDocument.BackoffOf(job);
+        var priority = job.Priority.Length == 0 ? Priority.Normal : Enum.Parse<Priority>(job.Priority, ignoreCase: true);
+        return new JobSettings(job.Attempts, backoff, maxBackoff, TimeSpan.FromMilliseconds(job.TimeoutMs), priority);
+    }
+
+    // Returns null if the template has no unambiguous position for the concurrency key.
+    private async ValueTask<CompiledWorkflow?> TryFillAsync(EnqueueJobRequest job, ServerCallContext context)
+    {
+        using var reservation = await compiler.ReserveIfLargeAsync([job.ArgumentsJson], context.CancellationToken).ConfigureAwait(false);
+        var arguments = JobRequestReader.ArgumentsOf(job);
+        var key = job.ConcurrencyKey.Length > 0 ? job.ConcurrencyKey : null;
+        var shape = new JobShape(job.Handler, NamesOf(arguments), JobDocument.WaitFieldOf(job), job.NeedsMajority, key is not null);
+        var template = node.Documents.Jobs.Find(shape, node.ClusterSnapshot)
+            ?? await CompileTemplateAsync(job, shape, arguments, context).ConfigureAwait(false);
+        compiler.RequireGrants(template.Parsed, context);
+        if (template.WrapsArguments) arguments = JobRequestReader.Wrap(job, arguments);
+        var definition = WorkflowCompiler.Fill(template.With(SettingsOf(job)), job.Labels, key);
+        return definition is null ? null : new CompiledWorkflow(template.Parsed, definition, JobDocument.InputOf(job, arguments));
+    }
+
+    private async Task<JobTemplate> CompileTemplateAsync(EnqueueJobRequest job, JobShape shape, byte[] json, ServerCallContext context)
+    {
+        var arguments = JobArguments.OfNamed(json, JobDocument.ReservedMemberOf(job));
+        var withoutOptions = new EnqueueJobRequest
+        {
+            Handler = job.Handler,
+            Consistency = job.Consistency,
+            DelayMs = job.DelayMs,
+            AtUnixMs = job.AtUnixMs,
+            ConcurrencyKey = shape.HasConcurrencyKey ? VaryingParts.KeyPlaceholder : "",
+        };
+        var document = JobDocument.Write(withoutOptions, arguments);
+        var snapshot = node.ClusterSnapshot;
+        var (parsed, isValidForEveryone) = await compiler.ReadJobAsync(document, context).ConfigureAwait(false);
+        var template = new JobTemplate(parsed, wrapsArguments: arguments.Input != json, snapshot);
+        if (isValidForEveryone) node.Documents.Jobs.Add(shape, template);
+        return template;
+    }
+}
