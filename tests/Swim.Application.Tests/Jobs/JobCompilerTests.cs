@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Swim.Client.Workflows;
 using Swim.Core.State;
 using Swim.Core.Workflows;
 
