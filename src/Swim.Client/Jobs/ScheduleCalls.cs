@@ -123,8 +123,12 @@ public static class ScheduleCalls
         };
         return CreateSchedule(name, cron, options, WriterOf(job)) with { Call = lambda, WriteCall = WriterOf(new JobOptions()) };
 
-        Func<ValueJson, HandlerLookup, Submission> WriterOf(JobOptions run) =>
-            (json, lookup) => JobEncoder.Write(call, lookup.Find(call.Target), run, json);
+        // Instances must agree on a declared schedule, so its document can't depend on whether this instance has the handler.
+        Func<ValueJson, HandlerLookup, Submission> WriterOf(JobOptions run) => (json, lookup) =>
+        {
+            var handler = lookup.Find(call.Target);
+            return JobEncoder.Write(call, handler, JobEncoder.WithSettingsOf(handler.Task, run), json);
+        };
     }
 
     private static ScheduleInCode CreateSchedule(

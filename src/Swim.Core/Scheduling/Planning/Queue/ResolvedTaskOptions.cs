@@ -131,9 +131,8 @@ internal sealed class ResolvedTaskOptions
     {
         if (Task.Id != JobConventions.TaskId || definition.Consistency == WorkflowConsistency.Majority) return;
 
-        // Error: NEEDS_MAJORITY (attempt). The handler has `NeedsMajority`, but the job was enqueued through the API without that
-        // consistency.
-        // Remedy: Enqueue the job again with the consistency `majority`.
+        // Error: NEEDS_MAJORITY (attempt). The handler has `NeedsMajority`, but the job was enqueued without that consistency.
+        // Remedy: Enqueue the job again with the consistency `majority`. In C#, put `NeedsMajority` on the interface that the caller uses.
         Failure ??= new TaskFailure(
             "NEEDS_MAJORITY", $"{Task.Tool} runs only with majority consistency. Enqueue the job again with that consistency.",
             Retryable: false);
