@@ -70,7 +70,9 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         CheckWait(request.WaitMs);
         var options = JobMapping.OptionsOf(request, ApiCall.Of(context));
         var aliases = JobMapping.AliasesOf(request.Aliases);
-        var compiled = job is null ? _compiler.CompileSharedAsync((SubmitWorkflowRequest)request, context) : Jobs.CompileAsync(job, context);
+        var compiled = job is null
+            ? _compiler.CompileSharedAsync((SubmitWorkflowRequest)request, context)
+            : Jobs.CompileAsync(job, context);
         var (document, definition, inputBytes) = await compiled.ConfigureAwait(false);
         var id = request.IdempotencyKey.Length > 0
             ? WorkflowId.FromKey(@namespace, request.IdempotencyKey, definition, inputBytes)

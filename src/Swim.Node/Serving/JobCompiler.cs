@@ -22,7 +22,8 @@ internal sealed class JobCompiler(IApiNode node, WorkflowCompiler compiler)
     {
         var isLiteral = job.ConcurrencyKey.Length == 0 || VaryingParts.IsLiteral(job.ConcurrencyKey);
         if (isLiteral && await TryFillAsync(job, context).ConfigureAwait(false) is { } filled) return filled;
-        return await compiler.CompileAsync(await WriteAsync(job, context).ConfigureAwait(false), context, isJob: true).ConfigureAwait(false);
+        var document = await WriteAsync(job, context).ConfigureAwait(false);
+        return await compiler.CompileAsync(document, context, isJob: true).ConfigureAwait(false);
     }
 
     /// <summary>Returns the request that submits a valid job as a document.</summary>

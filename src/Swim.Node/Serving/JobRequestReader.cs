@@ -40,8 +40,8 @@ internal static class JobRequestReader
         ["FindAsync"] = "FindWorkflow",
     };
 
-    private static readonly JobOptionRules Rules =
-        new(static name => ApiNames[name], static time => (time.Ticks / TimeSpan.TicksPerMillisecond).ToString(CultureInfo.InvariantCulture));
+    private static readonly JobOptionRules Rules = new(
+        static name => ApiNames[name], static time => (time.Ticks / TimeSpan.TicksPerMillisecond).ToString(CultureInfo.InvariantCulture));
 
     /// <summary>Validates the handler and the options, but not the arguments.</summary>
     public static void Validate(EnqueueJobRequest request, long nowMs)
@@ -79,8 +79,9 @@ internal static class JobRequestReader
             ? WithinLimit(job, json.Bytes)
             : throw InvalidArguments(error);
 
-    private static byte[] WithinLimit(EnqueueJobRequest job, byte[] arguments) =>
-        arguments.Length <= WorkflowLimits.ArgumentsBytesMax ? arguments : throw ApiErrors.Invalid(JobArguments.DescribeTooLarge(job.Handler));
+    private static byte[] WithinLimit(EnqueueJobRequest job, byte[] arguments) => arguments.Length <= WorkflowLimits.ArgumentsBytesMax
+        ? arguments
+        : throw ApiErrors.Invalid(JobArguments.DescribeTooLarge(job.Handler));
 
     private static RpcException InvalidArguments(DocumentError error) =>
         ApiErrors.Invalid($"arguments_json{(error.Line == 0 ? "" : $", line {error.Line}, column {error.Column}")}: {error.Message}");

@@ -19,7 +19,7 @@ internal sealed record WorkflowSource(string Document, string Format, IReadOnlyD
     /// <inheritdoc cref="SubmitWorkflowRequest.FromOutbox"/>
     public bool IsFromOutbox { get; init; }
 
-    /// <summary>True if the node has written the document for a job. Errors then have no positions, because the caller never saw it.</summary>
+    /// <summary>True if the node wrote the document for a job. Errors then omit positions, because the caller never saw it.</summary>
     public bool IsJob { get; init; }
 
     /// <summary>The number of characters in all the documents, and in the paths of the included documents.</summary>
@@ -49,9 +49,9 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
     private PoolCheck WorkerPools => field ??= worker is null ? _pools : new(node, new HandlerScope(worker.Grants));
 
     /// <summary>
-    /// Returns the same bytes and errors as <see cref="CompileAsync(SubmitWorkflowRequest, ServerCallContext, bool)"/>, but parses only once
-    /// for all submissions that differ only in their labels and concurrency key. The parsed definition in the result may have placeholders
-    /// for those.
+    /// Returns the same bytes and errors as <see cref="CompileAsync(SubmitWorkflowRequest, ServerCallContext, bool)"/>, but parses only
+    /// once for all submissions that differ only in their labels and concurrency key. The parsed definition in the result may have
+    /// placeholders for those.
     /// </summary>
     public async ValueTask<CompiledWorkflow> CompileSharedAsync(SubmitWorkflowRequest request, ServerCallContext context) =>
         await TryShareAsync(request, context).ConfigureAwait(false) ?? await CompileAsync(request, context).ConfigureAwait(false);
@@ -189,7 +189,8 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
         return new CompiledWorkflow(parsed, parsed.Canonical, input.Bytes);
     }
 
-    private async ValueTask<ParsedDocument> FindOrReadAsync(WorkflowSource source, UserJson input, PoolCheck pools, CancellationToken cancel)
+    private async ValueTask<ParsedDocument> FindOrReadAsync(
+        WorkflowSource source, UserJson input, PoolCheck pools, CancellationToken cancel)
     {
         var parsed = node.Documents.Find(source, input, node.ClusterSnapshot)
             ?? await ReadAsync(source, input.ToRunInput(), pools, cancel).ConfigureAwait(false);

@@ -168,7 +168,8 @@ public sealed class EnqueueJobTests
         var id = await EnqueueAsync(cluster, new() { Handler = "mirror:limited", Consistency = "majority" });
 
         const string Expected = """{"$level":6,"consistency":"majority","name":"mirror:limited","output":"$OUTPUT[swim-job]","tasks":["""
-            + """{"id":"swim-job","retry":{"backoff_ms":2000,"max_backoff_ms":3600000},"tool":"mirror:limited","use_handler_settings":true}]}""";
+            + """{"id":"swim-job","retry":{"backoff_ms":2000,"max_backoff_ms":3600000},"""
+            + "\"tool\":\"mirror:limited\",\"use_handler_settings\":true}]}";
         Assert.Equal(Expected, (await StoredAsync(cluster, fromCode.Id)).DocumentJson);
         Assert.Equal(Expected, (await StoredAsync(cluster, id)).DocumentJson);
     }

@@ -1,3 +1,5 @@
+using System.Linq.Expressions;
+using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Client.Workflows;
 using Swim.Core.State;
@@ -47,7 +49,9 @@ public sealed class JobCompilerTests
         await using var cluster = Clusters.Mailing(out _);
         string?[] keys = [null, "a", "42", " ", "$5", "$INPUT.x", "{{ x }}", "\"\\é😀\n", VaryingParts.KeyPlaceholder];
         string[][] allNames =
-            [[], [""], ["a"], ["a", "b"], ["a\"\"b"], ["b", "a"], ["swim-value"], ["swim-due"], ["swim-null"], [VaryingParts.KeyPlaceholder]];
+        [
+            [], [""], ["a"], ["a", "b"], ["a\"\"b"], ["b", "a"], ["swim-value"], ["swim-due"], ["swim-null"], [VaryingParts.KeyPlaceholder],
+        ];
         var random = new Random(1);
         for (var round = 0; round < 150; round++)
         {
@@ -61,17 +65,17 @@ public sealed class JobCompilerTests
 
         T OneOf<T>(T[] choices) => choices[random.Next(choices.Length)];
 
-        async Task CompareAsync(System.Linq.Expressions.LambdaExpression lambda, JobOptions options)
+        async Task CompareAsync(LambdaExpression lambda, JobOptions options)
         {
             var (client, call) = (cluster.Client, JobCall.Read(lambda));
             var job = JobCalls.CreateSubmission(client, lambda, options);
             var row = JobEncoder.Write(call, client.Handlers.Find(call.Target), options, client.Json.ForHandlers);
+            Assert.IsType<V1.EnqueueJobRequest>(job.Message);
+            Assert.Equal(row.Request, job.AsDocument().Request);
 
             var stored = await job.StartAsync(client, default);
             var repeated = await client.SubmitAsync(row.Request);
 
-            Assert.IsType<V1.EnqueueJobRequest>(job.Message);
-            Assert.Equal(row.Request, job.AsDocument().Request);
             Assert.Equal((stored.Id, true), (repeated.WorkflowId, repeated.Existing));
         }
     }
@@ -89,7 +93,7 @@ public sealed class JobCompilerTests
 
         foreach (var job in jobs)
         {
-            var bytes = System.Text.Encoding.UTF8.GetBytes((await cluster.Client.GetInputAsync(new() { WorkflowId = job.Id })).DocumentJson);
+            var bytes = Encoding.UTF8.GetBytes((await cluster.Client.GetInputAsync(new() { WorkflowId = job.Id })).DocumentJson);
             var (expected, actual) = (WorkflowReader.FromCanonical(bytes, DocumentFormat.Latest).Definition!, cache.GetOrParse(bytes)!);
             parsed.Add(actual.Shared ?? actual);
 
@@ -112,7 +116,7 @@ public sealed class JobCompilerTests
     [InlineData(""" "timeout_ms":0, """)]
     [InlineData(""" "timeout_ms":99999999999999999, """)]
     public void Stored_settings_that_are_out_of_range_are_not_applied(string fields) => Assert.Null(new DefinitionCache().GetOrParse(
-        System.Text.Encoding.UTF8.GetBytes(
+        Encoding.UTF8.GetBytes(
             $$"""{"$level":6,"tasks":[{"id":"swim-job",{{fields.Trim()}}"tool":"a:b","use_handler_settings":true}]}""")));
 
     [Fact]

@@ -58,7 +58,7 @@ public sealed partial class JobPageTests : IAsyncLifetime, IDisposable
         Assert.Contains("1 Scheduled 0 Queued 0 Running 1 Retrying 0 Waiting", await TextAsync(""));
         Assert.Contains("1 in progress", await TextAsync(""));
         Assert.Matches(
-            """Scheduled mail:send ?\(locale: "<de>", orderId: 7\) \w{8} key remind-7 in 7 days""", await TextAsync("?state=scheduled"));
+            """Scheduled mail:send ?\(orderId: 7, locale: "<de>"\) \w{8} key remind-7 in 7 days""", await TextAsync("?state=scheduled"));
         Assert.Matches(@"Retrying mail:bounce \w{8} Attempt 1 failed: IOException", await TextAsync("?state=retrying"));
         Assert.DoesNotContain("mail:bounce", await TextAsync("?key=remind-7"));
         Assert.DoesNotContain("<de>", await _http.GetStringAsync($"/swim?run={later.Id}"));

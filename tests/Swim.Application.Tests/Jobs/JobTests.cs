@@ -188,11 +188,11 @@ public sealed class JobTests
 
         Assert.Equal(new Receipt(7, "fr"), await job.ResultAsync());
         Assert.Equal(
-            """{"LOCALE":"fr","ORDER-ID":7}""", (await cluster.Client.GetInputAsync(new() { WorkflowId = job.Workflow.Id })).InputJson);
+            """{"ORDER-ID":7,"LOCALE":"fr"}""", (await cluster.Client.GetInputAsync(new() { WorkflowId = job.Workflow.Id })).InputJson);
     }
 
     [Fact]
-    public async Task Jobs_and_the_new_flows_need_no_more_than_language_level_2()
+    public async Task Jobs_need_language_level_6_and_flows_no_more_than_2()
     {
         await using var cluster = Clusters.Mailing(out _);
         var all = new JobOptions { Delay = TimeSpan.FromHours(1), Priority = SwimPriority.Low, ConcurrencyKey = "k" };
@@ -203,8 +203,8 @@ public sealed class JobTests
         WorkflowHandle[] runs =
             [await cluster.Client.EnqueueAsync<Mailer>(m => m.Send(1), all), (await cluster.Client.StartAsync(flow, [1, 2])).Workflow];
 
-        foreach (var run in runs)
-            Assert.StartsWith("{\"$level\":2,", (await cluster.Client.GetInputAsync(new() { WorkflowId = run.Id })).DocumentJson);
+        foreach (var (run, level) in runs.Zip([6, 2]))
+            Assert.StartsWith($"{{\"$level\":{level},", (await cluster.Client.GetInputAsync(new() { WorkflowId = run.Id })).DocumentJson);
     }
 
     private static async Task AssertRefusedAsync(string words, Func<Task> call) =>

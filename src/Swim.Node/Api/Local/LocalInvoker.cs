@@ -70,7 +70,8 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
                 new DirectCall(this, method.FullName, options) { Size = job.ArgumentsJson.Length }
                     .Start(Workflows.EnqueueJob, job, job.WaitMs),
             V1.EnqueueJobsRequest batch when batch.Jobs.All(IsEligible) =>
-                new DirectCall(this, method.FullName, options) { Size = batch.CalculateSize() }.Start(Workflows.EnqueueJobs, batch, waitMs: 0),
+                new DirectCall(this, method.FullName, options) { Size = batch.CalculateSize() }
+                    .Start(Workflows.EnqueueJobs, batch, waitMs: 0),
             V1.SubmitWorkflowRequest submit when method.Name == nameof(WorkflowsService.SubmitWorkflow) && DirectCall.IsEligible(submit) =>
                 new DirectCall(this, method.FullName, options).Start(Workflows.SubmitWorkflow, submit, submit.WaitMs),
             V1.SubmitWorkflowsRequest batch when batch.Entries.All(DirectCall.IsEligible) =>

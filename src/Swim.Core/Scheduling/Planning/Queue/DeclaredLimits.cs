@@ -44,7 +44,7 @@ internal sealed class DeclaredLimits(IReadOnlyList<HandlerLimits> all, bool repl
     /// <summary>Returns true if the task's stored fairness key and circuit breaker are copies that the declarations replace.</summary>
     public bool ReplacesRulesOf(TaskDefinition task) => replacesCopies && task.Id == JobConventions.TaskId;
 
-    /// <summary>Returns a task's stored limits, except for the copies that release 0.7 and earlier made from the handler's attribute.</summary>
+    /// <summary>Returns a task's stored limits, except for the copies that releases before 0.8 made from the handler's attribute.</summary>
     /// <remarks>
     /// The key of a job's copy is the name of the handler or a group, alone or followed by a reference. A step's own limit can have such a
     /// key too, so the key of a step's copy begins with an empty expression. In any other task, a limit counts as the task's own.
