@@ -85,7 +85,8 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
         var source = new WorkflowSource(request.Document, request.Format, request.Documents, InputJson: "");
         var parsed = authorize(await FindOrReadAsync(source, input, cancel).ConfigureAwait(false));
         parsed = WithOverrides(parsed, request, ReadConsistency(request.Consistency));
-        return WithinLimit(new CompiledWorkflow(parsed, parsed.Canonical, input.IsGiven ? CanonicalJson.Write(input.Value) : []));
+        var json = input.IsGiven ? CanonicalJson.Write(input.Value, keepsSpelling: true) : [];
+        return WithinLimit(new CompiledWorkflow(parsed, parsed.Canonical, json));
     }
 
     /// <summary>

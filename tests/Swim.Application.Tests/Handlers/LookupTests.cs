@@ -43,6 +43,9 @@ public sealed class LookupTests : IDisposable
 
         [SwimTask("bank:fail")]
         void Fail();
+
+        [SwimTask("bank:audit")]
+        void Audit();
     }
 
     private IEnumerable<string> Warnings => _log.All.Where(static line => line.Event is >= 2321 and <= 2328)
@@ -214,7 +217,8 @@ public sealed class LookupTests : IDisposable
         Assert.Equal("closed south", await stored.ResultAsync<string>());
         Assert.Equal(2, (await Assert.ThrowsAsync<WorkflowFailedException>(() => job.ResultAsync())).Attempt);
         Assert.Equal("5s", cluster.Services.GetRequiredService<Client.Handlers.HandlerTable>()["bank:close"].Settings.Timeout);
-        Assert.Contains(Warnings, static text => text.Contains("Bank.Fail sets Attempts", StringComparison.Ordinal));
+        Assert.Contains(Warnings, static text => text.Contains("Bank.Audit sets NeedsMajority", StringComparison.Ordinal));
+        Assert.DoesNotContain(Warnings, static text => text.Contains("Bank.Fail", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -375,6 +379,10 @@ public sealed class LookupTests : IDisposable
         public string Close(string? branch) => $"closed {branch}";
 
         public void Fail() => throw new IOException("The bank is away.");
+
+        public void Audit()
+        {
+        }
     }
 
     private sealed class Bank : IMove
@@ -387,5 +395,10 @@ public sealed class LookupTests : IDisposable
 
         [SwimTask("bank:fail", Attempts = 2)]
         public void Fail() => throw new IOException("The bank is away.");
+
+        [SwimTask("bank:audit", NeedsMajority = true)]
+        public void Audit()
+        {
+        }
     }
 }
