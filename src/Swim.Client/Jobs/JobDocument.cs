@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Client.Flows.Compiling;
-using Swim.Client.Handlers;
 using Swim.V1;
 
 namespace Swim.Client.Jobs;

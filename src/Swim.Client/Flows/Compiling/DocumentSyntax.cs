@@ -19,11 +19,6 @@ internal static partial class DocumentSyntax
 
     public static string TextOf(JsonObject document) => document.ToJsonString(RelaxedEscaping);
 
-    /// <summary>Escapes text as <see cref="TextOf"/> does inside a JSON string.</summary>
-    public static string Escape(string text) => text.AsSpan().ContainsAnyExceptInRange(' ', '~') || text.AsSpan().ContainsAny('"', '\\')
-        ? JsonValue.Create(text).ToJsonString(RelaxedEscaping)[1..^1]
-        : text;
-
     /// <summary>Wraps an expression in the delimiters that embed it in a string.</summary>
     public static string Embed(string expression) => "${{ " + expression + " }}";
 
