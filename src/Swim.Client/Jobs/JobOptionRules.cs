@@ -7,12 +7,12 @@ namespace Swim.Client.Jobs;
 /// Validates a job's options. The client and the node apply the same rules, but each names the options as its own callers write them.
 /// </summary>
 /// <param name="nameOf">Returns the caller's name for a C# name, such as that of a property of <see cref="JobOptions"/>.</param>
-/// <param name="textOf">Returns a duration as the caller has written it.</param>
-internal sealed class JobOptionRules(Func<string, string> nameOf, Func<TimeSpan, string> textOf)
+/// <param name="valueOf">Returns the duration in the named option as the caller has written it.</param>
+internal sealed class JobOptionRules(Func<string, string> nameOf, Func<string, TimeSpan, object> valueOf)
 {
     private static readonly TimeSpan BackoffMax = TimeSpan.FromDays(1);
 
-    public static JobOptionRules CSharp { get; } = new(static name => name, static time => time.ToString());
+    public static JobOptionRules CSharp { get; } = new(static name => name, static (_, time) => time);
 
     private string Key => nameOf(nameof(JobOptions.Key));
 
@@ -47,7 +47,7 @@ internal sealed class JobOptionRules(Func<string, string> nameOf, Func<TimeSpan,
 
     private static bool IsOutside(TimeSpan time, TimeSpan max) => time.TotalMilliseconds < 1 || time > max;
 
-    private string Show(string option, TimeSpan time) => $"{nameOf(option)} ({textOf(time)})";
+    private string Show(string option, TimeSpan time) => FormattableString.Invariant($"{nameOf(option)} ({valueOf(option, time)})");
 
     private string? FindWorkflowError(JobOptions options) => options switch
     {

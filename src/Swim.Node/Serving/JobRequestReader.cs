@@ -1,4 +1,3 @@
-using System.Globalization;
 using Grpc.Core;
 using Swim.Client;
 using Swim.Client.Jobs;
@@ -15,7 +14,7 @@ namespace Swim.Node.Serving;
 internal static class JobRequestReader
 {
     // Longer than any option may be, and short enough for a TimeSpan.
-    private const long DurationMsMax = 10_000_000 * TimeSpan.MillisecondsPerDay;
+    private const long DurationMsMax = 100_000 * TimeSpan.MillisecondsPerDay;
 
     // The year 2001, in seconds since 1970.
     private const long LikelySecondsMin = 1_000_000_000;
@@ -40,9 +39,6 @@ internal static class JobRequestReader
         ["FindAsync"] = "FindWorkflow",
     };
 
-    private static readonly JobOptionRules Rules = new(
-        static name => ApiNames[name], static time => (time.Ticks / TimeSpan.TicksPerMillisecond).ToString(CultureInfo.InvariantCulture));
-
     /// <summary>Validates the handler and the options, but not the arguments.</summary>
     public static void Validate(EnqueueJobRequest request, long nowMs)
     {
@@ -53,7 +49,7 @@ internal static class JobRequestReader
         }
 
         ValidateHandler(request);
-        if (Rules.FindError(OptionsOf(request), request.IsWorkflow) is { } error) throw ApiErrors.Invalid(error);
+        if (RulesFor(request).FindError(OptionsOf(request), request.IsWorkflow) is { } error) throw ApiErrors.Invalid(error);
         if (request is { CallId.Length: > 0, Key: "" }) throw ApiErrors.Invalid("call_id needs a key. Set the job key, or omit call_id.");
         if (request.ConcurrencyKey.Length > SchedulingReader.KeyLengthMax)
             throw ApiErrors.Invalid($"concurrency_key can have up to {SchedulingReader.KeyLengthMax} characters. Shorten it.");
@@ -100,6 +96,11 @@ internal static class JobRequestReader
         if (request is { NeedsMajority: false, Consistency: [_, ..] other } && !other.Equals("any", StringComparison.OrdinalIgnoreCase))
             throw ApiErrors.Invalid($"'{DocumentPath.Shorten(other)}' is not a consistency: use any or majority.");
     }
+
+    // A message shows the field's own value, because the option's value may have been clamped.
+    private static JobOptionRules RulesFor(EnqueueJobRequest request) => new(
+        static name => ApiNames[name],
+        (name, _) => EnqueueJobRequest.Descriptor.FindFieldByName(ApiNames[name]).Accessor.GetValue(request));
 
     private static JobOptions OptionsOf(EnqueueJobRequest request) => new()
     {
