@@ -259,8 +259,8 @@ public sealed partial class SwimClient : IDisposable
     }
 
     /// <summary>Gets a workflow or, if it has continued in a chain that counts as one piece of work, the chain's newest run.</summary>
-    internal Task<Workflow> GetCurrentAsync(string workflowId, string @namespace, CancellationToken cancel) =>
-        _caller.GetAsync(workflowId, @namespace, TimeSpan.Zero, null, cancel, followsChain: true);
+    internal Task<Workflow> GetCurrentAsync(string workflowId, string @namespace, CancellationToken cancel, bool omitsOutputs = false) =>
+        _caller.GetAsync(workflowId, @namespace, TimeSpan.Zero, null, cancel, followsChain: true, omitsOutputs: omitsOutputs);
 
     /// <summary>Gets one task of a workflow, including its complete output.</summary>
     /// <remarks>

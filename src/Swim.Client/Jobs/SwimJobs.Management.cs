@@ -13,7 +13,7 @@ internal sealed partial class SwimJobs
     public async Task<JobDetails?> GetAsync(string id, string @namespace = "", CancellationToken cancel = default)
     {
         if (id?.Trim() is not { } trimmed || !JobRelations.IsId(trimmed)) return null;
-        var run = await NullIfMissingAsync(client.GetCurrentAsync(trimmed, @namespace, cancel)).ConfigureAwait(false);
+        var run = await NullIfMissingAsync(client.GetCurrentAsync(trimmed, @namespace, cancel, omitsOutputs: true)).ConfigureAwait(false);
         return run is null ? null : JobDetails.Of(run) with { Id = trimmed.ToLowerInvariant() };
     }
 

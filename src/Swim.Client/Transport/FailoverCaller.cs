@@ -66,7 +66,7 @@ internal sealed class FailoverCaller : IDisposable
     /// </summary>
     public async Task<Workflow> GetAsync(
         string workflowId, string @namespace, TimeSpan wait, TimeSpan? timeout, CancellationToken cancel, string taskId = "",
-        bool followsChain = false)
+        bool followsChain = false, bool omitsOutputs = false)
     {
         var request = new GetWorkflowRequest
         {
@@ -75,6 +75,7 @@ internal sealed class FailoverCaller : IDisposable
             WaitMs = (int)wait.TotalMilliseconds,
             TaskId = taskId,
             FollowChain = followsChain,
+            OmitOutputs = omitsOutputs,
             PageSize = int.MaxValue,
         };
         for (var tries = 1; ; tries++)

@@ -161,9 +161,9 @@ internal static class WorkerMapping
 
     private static ResultInput ResultOf(string token, string json)
     {
-        if (!JsonDocumentReader.ReadText(json.Length == 0 ? "null" : json).TryGet(out var root, out var error))
+        if (!UserJson.TryRead(json.Length == 0 ? "null" : json, out var result, out var error))
             return ResultOf(token, ToolOutcome.Failed("INVALID_RESULT", $"The worker's output cannot be read as JSON: {error}"));
-        var output = CanonicalJson.Write(root);
+        var output = result.Bytes;
         return output.Length <= WorkflowLimits.ResultBytesMax
             ? new ResultInput(token, AttemptOutcomeKind.Succeeded, output, TaskFailure.None)
             : ResultOf(token, ToolOutcome.TooLarge($"{output.Length}"));
@@ -176,7 +176,7 @@ internal static class WorkerMapping
         if (json.Length > TaskCheckpoint.BytesMax)
             return LimitViolation(
                 "CHECKPOINT_TOO_LARGE", $"The checkpoint has {json.Length} bytes, and {TaskCheckpoint.BytesMax} are allowed.");
-        return JsonDocumentReader.Read(json).TryGet(out _, out var error)
+        return UserJson.TryRead(json, out _, out var error)
             ? new CheckpointInput(token, json)
             : LimitViolation("INVALID_CHECKPOINT", $"The worker's checkpoint cannot be read as JSON: {error}");
 

@@ -155,6 +155,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             Task = request.TaskId,
             Page = request.PageSize > 0 || request.PageToken.Length > 0 ? TaskPages.RangeOf(request.PageSize, request.PageToken) : null,
             FollowsChain = request.FollowChain || request.WaitMs > 0,
+            OmitsOutputs = request.OmitOutputs,
         };
         var shown = await Chains.GetAsync(command, context).ConfigureAwait(false);
         var view = shown.View;
@@ -497,7 +498,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
 
     private static byte[] PayloadOf(SignalWorkflowRequest request)
     {
-        var payload = CanonicalJson.Write(WorkflowCompiler.ReadInput(request.PayloadJson, "payload_json").Value);
+        var payload = JsonField.ReadValue(request.PayloadJson, "payload_json").Bytes;
         return payload.Length <= SignalCommand.PayloadBytesMax ? payload : throw ApiErrors.Invalid(
             $"The payload has {payload.Length} bytes; the limit is {SignalCommand.PayloadBytesMax}. Pass large data by reference.");
     }

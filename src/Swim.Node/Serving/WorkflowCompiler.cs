@@ -146,8 +146,6 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
         return canUseCached ? WarningsOf(parsed) : pools.Warnings(parsed.Definition, input);
     }
 
-    public static RunInput ReadInput(string json, string field = InputField) => InputOf(json, field).ToRunInput();
-
     /// <summary>
     /// Returns the canonical form of a template with a submission's labels and concurrency key, or null if it has no unambiguous position
     /// for them.
@@ -168,10 +166,7 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
             call.RequireTools([Grants.PrivateHttp]);
     }
 
-    private static UserJson InputOf(string json, string field = InputField) =>
-        json.Length == 0 ? default
-        : UserJson.TryRead(json, out var input, out var error) ? input
-        : throw ToApiError([error with { Message = $"{field}: {error.Message}" }]);
+    private static UserJson InputOf(string json) => JsonField.Read(json, InputField);
 
     private static CompiledWorkflow WithinLimit(CompiledWorkflow compiled) =>
         CanonicalWorkflow.CheckSize(compiled.Definition, compiled.Input) is { } tooLarge
