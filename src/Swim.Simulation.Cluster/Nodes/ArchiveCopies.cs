@@ -21,9 +21,7 @@ internal sealed class ArchiveCopies
     /// </summary>
     public ImmutableDictionary<int, List<IReadOnlyList<Cell>>> Files { get; set; } = [];
 
-    public void Add(WriteFileJob write) =>
-        Files = Files.SetItem(
-            write.FileNumber, [.. write.Content.Blocks.SelectMany(static block => block).Select(static entry => entry.ToList())]);
+    public void Add(WriteFileJob write) => Files = Files.SetItem(write.FileNumber, [.. write.Content.Blocks.SelectMany(EntriesOf)]);
 
     /// <summary>Adds the history files on a disk that no node of this run has written, such as restored files.</summary>
     public void AddAll(HistoryDisk disk, IReadOnlySet<string> damaged)
@@ -49,19 +47,21 @@ internal sealed class ArchiveCopies
         return merged;
     }
 
-    private void Add(int file, IEnumerable<ReadOnlyMemory<byte>> blocks)
+    private static IEnumerable<IReadOnlyList<Cell>> EntriesOf(PendingBlock block) =>
+        block.Content is { } content ? Decode(content) : block.Entries.Select(static entry => entry.ToList());
+
+    private static List<IReadOnlyList<Cell>> Decode(ReadOnlyMemory<byte> block)
     {
         var entries = new List<IReadOnlyList<Cell>>();
-        foreach (var block in blocks)
+        var reader = new MessagePackReader(block);
+        while (!reader.End)
         {
-            var reader = new MessagePackReader(block);
-            while (!reader.End)
-            {
-                var entry = new MessagePackReader(reader.ReadBytes()!.Value);
-                entries.Add(DeltaFrameCodec.Read(ref entry).Cells);
-            }
+            var entry = new MessagePackReader(reader.ReadBytes()!.Value);
+            entries.Add(DeltaFrameCodec.Read(ref entry).Cells);
         }
 
-        Files = Files.SetItem(file, entries);
+        return entries;
     }
+
+    private void Add(int file, IEnumerable<ReadOnlyMemory<byte>> blocks) => Files = Files.SetItem(file, [.. blocks.SelectMany(Decode)]);
 }

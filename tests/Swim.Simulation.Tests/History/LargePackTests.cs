@@ -50,12 +50,34 @@ public sealed class LargePackTests
         Assert.Equal(packs.Select(Digests), packs.Select((_, at) => Digests(files.ReadEntry(AddressOf(file, at))!.Cells)));
     }
 
+    [Theory]
+    [InlineData(true), InlineData(false)]
+    public void Small_packs_that_are_joined_are_stored_as_the_same_bytes_as_in_pieces(bool isRandom)
+    {
+        var packs = Cells(workflows: 300, each: 4, bytes: 150, isRandom).Chunk(4).Select(static cells => cells.ToList()).ToArray();
+        var (joined, inPieces) = (ContentOf(packs), ContentOf(packs));
+        Assert.All(joined.Blocks, static block => Assert.NotNull(block.Content));
+        foreach (var (block, (first, end)) in inPieces.FirstOrdinals.Zip(inPieces.FirstOrdinals.Skip(1).Append(packs.Length)).Index())
+            inPieces.Blocks[block] = new PendingBlock([.. packs[first..end].Select(static cells => CompactCells.Of(0, cells))], null);
+
+        Assert.Equal(BytesOf(inPieces), BytesOf(joined));
+
+        byte[] BytesOf(HistoryFileContent content)
+        {
+            var name = Write(Number, content).Name;
+            byte[] bytes;
+            using (var file = _disk.Open(name)) file.Read(0, bytes = new byte[file.Length]);
+            _disk.Delete(name);
+            return bytes;
+        }
+    }
+
     [Fact]
     public void A_large_pack_behind_others_in_its_block_is_found()
     {
         List<Cell>[] packs = [Cells(1, 2, 10), Cells(1, 9, 1_000), Cells(1, 40, 60_000)];
         var content = ContentOf(packs);
-        content.Blocks[0].AddRange(content.Blocks[1]);
+        content.Blocks[0] = new PendingBlock([.. content.Blocks[0].Entries, .. content.Blocks[1].Entries], null);
         content.Blocks.RemoveAt(1);
         content.FirstOrdinals.RemoveAt(1);
 

@@ -44,8 +44,11 @@ internal sealed class HistoryForge(IDisk disk)
     private void AddFile(IEnumerable<(List<Cell> Cells, HistoryRow Row)> jobs)
     {
         var (content, number) = (new HistoryFileContent(), _store.History.AllocateNumber());
-        var packs = jobs.OrderBy(static job => job.Row.ListPosition.Id).ToList()
-            .ConvertAll(job => (job.Row.Bucket, content.Add(job.Cells, [job.Row with { EntryOrdinal = content.EntryCount }]).Outline));
+        var packs = jobs.OrderBy(static job => job.Row.ListPosition.Id).ToList().ConvertAll(job =>
+        {
+            content.Add(job.Cells, [job.Row with { EntryOrdinal = content.EntryCount }]);
+            return (job.Row.Bucket, ArchiveOutline.Of(job.Cells));
+        });
         var written = new WriteFileJob(number, content).Run(new HistoryDisk(disk, 0));
         var file = _store.History.Add(new HistoryFile(number, (HistoryTable?)written.Result ?? throw new DiskException(written.Failure!)));
         foreach (var (ordinal, (bucket, outline)) in packs.Index()) _store.Find(bucket)!.MoveToArchive(new(bucket, file, ordinal), outline, 0);

@@ -20,11 +20,11 @@ internal sealed class ArchiveGroup(Bucket bucket, ulong lowestPlace)
     public long MemoryBytes { get; private set; }
 
     /// <summary>The memory that a copy of the cells needs. A copy can't use payload templates.</summary>
-    public long CopyBytes => MemoryBytes + Workflows.Sum(static workflow => (long)workflow.TemplateSavedBytes);
+    public long CopyBytes { get; private set; }
 
     /// <summary>The cells of the workflows and the tombstones, sorted by key.</summary>
     public IEnumerable<Cell> Cells => Tombstones.Count == 0
-        ? Workflows.SelectMany(static workflow => workflow.All)
+        ? Workflows is [var only] ? only.All : Workflows.SelectMany(static workflow => workflow.All)
         : Workflows.Select(static workflow => (workflow.Id, Cells: workflow.All))
             .Concat(Tombstones.Select(static tombstone => (Id: tombstone.Key.Workflow, Cells: Enumerable.Repeat(tombstone, 1))))
             .OrderBy(static member => member.Id).SelectMany(static member => member.Cells);
@@ -42,14 +42,14 @@ internal sealed class ArchiveGroup(Bucket bucket, ulong lowestPlace)
         {
             var archiveGroup = FindGroup(workflow.Id.Place, workflow, canArchive);
             archiveGroup?.Workflows.Add(workflow);
-            archiveGroup?.AddMember(workflow.Version, workflow.MemoryBytes);
+            archiveGroup?.AddMember(workflow.Version, workflow.MemoryBytes, workflow.TemplateSavedBytes);
         }
 
         foreach (var (tombstone, version) in bucket.Tombstones.All)
         {
             var archiveGroup = FindGroup(tombstone.Key.Workflow.Place, tombstone, canArchiveTombstone);
             archiveGroup?.Tombstones.Add(tombstone);
-            archiveGroup?.AddMember(version, MemoryAccount.PerTombstone);
+            archiveGroup?.AddMember(version, MemoryAccount.PerTombstone, 0);
         }
 
         foreach (var (first, archiveGroup) in groups)
@@ -102,10 +102,11 @@ internal sealed class ArchiveGroup(Bucket bucket, ulong lowestPlace)
         return first;
     }
 
-    private void AddMember(long version, long bytes)
+    private void AddMember(long version, long bytes, int templateSavedBytes)
     {
         Version = Math.Max(Version, version);
         MemoryBytes += bytes;
+        CopyBytes += bytes + templateSavedBytes;
     }
 }
 

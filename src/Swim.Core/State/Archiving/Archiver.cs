@@ -150,11 +150,13 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
     private IEnumerable<Step> RunRound()
     {
         var usedBytesBefore = UsedBytes;
-        var chosen = new List<GroupSnapshot>();
+
+        // Each list holds the groups of one bucket.
+        var chosen = new List<List<GroupSnapshot>>();
         foreach (var step in ChooseGroups(chosen)) yield return step;
-        var (content, encoded) = (new HistoryFileContent(), new List<EncodedGroup>());
-        foreach (var step in EncodeGroups(chosen, content, encoded)) yield return step;
-        if (encoded.Count == 0) yield break;
+        var content = new HistoryFileContent(chosen.Sum(static snapshots => snapshots.Count));
+        foreach (var step in EncodeGroups(chosen, content)) yield return step;
+        if (chosen.Count == 0) yield break;
         var number = store.History.AllocateNumber();
         HistoryTable? table = null;
         jobs.Start(new WriteFileJob(number, content), written =>
@@ -175,11 +177,11 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
 
         store.History.IsIndexing = true;
         while (store.History.IsScanInProgress) yield return Step.Continue;
-        foreach (var step in IndexGroups(encoded, store.History.Add(new HistoryFile(number, table) { IsBeingIndexed = true })))
+        foreach (var step in IndexGroups(chosen, store.History.Add(new HistoryFile(number, table) { IsBeingIndexed = true })))
             yield return step;
         store.History.IsIndexing = false;
-        if (encoded.Count >= LargeRoundEntries && store.Resources.Pressure < MemoryPressure.Moderate)
-            DelayNextRound(encoded.Count, usedBytesBefore);
+        if (table.EntryCount >= LargeRoundEntries && store.Resources.Pressure < MemoryPressure.Moderate)
+            DelayNextRound(table.EntryCount, usedBytesBefore);
     }
 
     // Several files in a row would occupy half of the state thread for a long time. So the next round waits until new work has nearly
@@ -189,20 +191,20 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
             usedBytesBefore - (BatchBytes / 16), Shares.ThresholdOf(MemoryPressure.Moderate)));
 
     // Adds the groups for the next file to the list. Leaves the list empty if too few workflows have finished.
-    private IEnumerable<Step> ChooseGroups(List<GroupSnapshot> chosen)
+    private IEnumerable<Step> ChooseGroups(List<List<GroupSnapshot>> chosen)
     {
         // `candidateBytes` is the memory of all archivable groups found, and decides whether a file is worthwhile. `copyBytes` is the
         // memory needed to encode them, and limits how many are chosen. `finishedBytes` also includes groups that have only just finished.
         var (candidateBytes, copyBytes, inspected, minBytes, firstBucket) = (0L, 0L, 0L, BatchBytesMin, _nextBucket);
         var finishedBytes = 0L;
-        var byLifetime = Array.ConvertAll(Enum.GetValues<Lifetime>(), static _ => (Groups: new List<GroupSnapshot>(), Bytes: 0L));
+        var byLifetime = Array.ConvertAll(Enum.GetValues<Lifetime>(), static _ => (Groups: new List<List<GroupSnapshot>>(), Bytes: 0L));
         for (var offset = 0; offset < Buckets.Count && candidateBytes < Math.Max(minBytes, BatchBytes); offset++)
         {
             if (store.Find((firstBucket + offset) % Buckets.Count) is not { } bucket) continue;
             foreach (var archiveGroup in policy.ArchivableGroupsOf(bucket, QuietPeriod, _isInUse).Values)
             {
                 var lifetime = (int)LifetimeOf(archiveGroup);
-                if (copyBytes < BatchBytes) byLifetime[lifetime].Groups.Add(archiveGroup.Snapshot);
+                if (copyBytes < BatchBytes) Append(byLifetime[lifetime].Groups, archiveGroup.Snapshot);
                 byLifetime[lifetime].Bytes += archiveGroup.MemoryBytes;
                 copyBytes += Math.Max(archiveGroup.CopyBytes, GroupBytesMin);
                 candidateBytes += archiveGroup.MemoryBytes;
@@ -218,13 +220,19 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
         if (candidateBytes >= minBytes && chosen.Count > 0)
         {
             _wasUnproductive = false;
-            _nextBucket = (chosen[^1].Bucket.Number + 1) % Buckets.Count;
+            _nextBucket = (chosen[^1][0].Bucket.Number + 1) % Buckets.Count;
             yield break;
         }
 
         chosen.Clear();
         // Workflows that have only just finished will free memory in a moment. If there are enough of them, the node is busy, not full.
         IdleFor(IdleTimeMin + (inspected * IdleTimePerInspection), wasUnproductive: finishedBytes == 0 || finishedBytes < minBytes);
+    }
+
+    private static void Append(List<List<GroupSnapshot>> byBucket, GroupSnapshot snapshot)
+    {
+        if (byBucket is [.., var last] && last[0].Bucket == snapshot.Bucket) last.Add(snapshot);
+        else byBucket.Add([snapshot]);
     }
 
     private static Lifetime LifetimeOf(ArchiveGroup archiveGroup) => archiveGroup switch
@@ -237,33 +245,32 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
 
     private static bool IsKept(WorkflowCells root) => root.HasKeptMark || ArchivingPolicy.HasUnsettledEffects(root);
 
-    private IEnumerable<Step> EncodeGroups(List<GroupSnapshot> chosen, HistoryFileContent content, List<EncodedGroup> encoded)
+    // Removes the groups that have changed from the lists, so that the rest are in the order of the file's entries.
+    private IEnumerable<Step> EncodeGroups(List<List<GroupSnapshot>> chosen, HistoryFileContent content)
     {
-        foreach (var bucketGroups in chosen.GroupBy(static snapshot => snapshot.Bucket))
+        foreach (var snapshots in chosen)
         {
-            if (SpendStepBudget(EncodeBucket(bucketGroups, content, encoded))) yield return Step.Continue;
+            if (SpendStepBudget(EncodeBucket(snapshots, content))) yield return Step.Continue;
         }
+
+        chosen.RemoveAll(static snapshots => snapshots.Count == 0);
     }
 
     // Returns the size of the encoded entries.
-    private long EncodeBucket(IGrouping<Bucket, GroupSnapshot> chosen, HistoryFileContent content, List<EncodedGroup> encoded)
+    private long EncodeBucket(List<GroupSnapshot> snapshots, HistoryFileContent content)
     {
-        var (groups, size) = (ArchivableGroupsOf(chosen.Key), 0L);
-        foreach (var snapshot in chosen.Where(snapshot => IsUnchanged(snapshot, groups)))
-        {
-            var (outline, bytes) = content.Add(groups[snapshot.LowestPlace]);
-            encoded.Add(new EncodedGroup(snapshot, encoded.Count, outline));
-            size += bytes;
-        }
-
-        return size;
+        var groups = ArchivableGroupsOf(snapshots[0].Bucket);
+        snapshots.RemoveAll(snapshot => !IsUnchanged(snapshot, groups));
+        return snapshots.Sum(snapshot => content.Add(groups[snapshot.LowestPlace]));
     }
 
-    private IEnumerable<Step> IndexGroups(List<EncodedGroup> encoded, HistoryFile file)
+    private IEnumerable<Step> IndexGroups(List<List<GroupSnapshot>> encoded, HistoryFile file)
     {
-        foreach (var bucketGroups in encoded.GroupBy(static item => item.Snapshot.Bucket))
+        var ordinal = 0;
+        foreach (var snapshots in encoded)
         {
-            var freed = IndexBucket(bucketGroups, file);
+            var freed = IndexBucket(snapshots, file, ordinal);
+            ordinal += snapshots.Count;
             store.History.FreedBytes += freed;
             if (SpendStepBudget(freed / MemoryPerEncodedByte)) yield return Step.Continue;
         }
@@ -273,11 +280,17 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
     }
 
     // Returns the memory that is freed, either now or once a backup or checkpoint unpins it.
-    private long IndexBucket(IGrouping<Bucket, EncodedGroup> encoded, HistoryFile file)
+    private long IndexBucket(List<GroupSnapshot> snapshots, HistoryFile file, int firstOrdinal)
     {
-        var (bucket, groups, usedBytesBefore) = (encoded.Key, ArchivableGroupsOf(encoded.Key), UsedBytes - store.History.TransientBytes);
-        foreach (var item in encoded.Where(item => IsUnchanged(item.Snapshot, groups)))
-            bucket.MoveToArchive(new ArchiveAddress(bucket.Number, file, item.Ordinal), item.Outline, item.Snapshot.Version);
+        var bucket = snapshots[0].Bucket;
+        var (groups, usedBytesBefore) = (ArchivableGroupsOf(bucket), UsedBytes - store.History.TransientBytes);
+        foreach (var (index, snapshot) in snapshots.Index())
+        {
+            if (!IsUnchanged(snapshot, groups)) continue;
+            var address = new ArchiveAddress(bucket.Number, file, firstOrdinal + index);
+            bucket.MoveToArchive(address, groups[snapshot.LowestPlace].Cells, snapshot.Version);
+        }
+
         return usedBytesBefore - (UsedBytes - store.History.TransientBytes);
     }
 
@@ -288,6 +301,4 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
 
     private static bool IsUnchanged(GroupSnapshot snapshot, Dictionary<ulong, ArchiveGroup> groups) =>
         groups.GetValueOrDefault(snapshot.LowestPlace)?.Snapshot == snapshot;
-
-    private readonly record struct EncodedGroup(GroupSnapshot Snapshot, int Ordinal, ArchiveOutline Outline);
 }

@@ -1,4 +1,5 @@
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.State;
 
@@ -6,32 +7,52 @@ namespace Swim.Core.State;
 /// Accumulates the archive entries (finished workflow trees) and summary rows of a history file that is about to be written. The core fills
 /// it, and then hands it to a <see cref="WriteFileJob"/> on another thread.
 /// </summary>
-internal sealed class HistoryFileContent
+/// <remarks>
+/// The content outlives several garbage collections, whose cost grows with the number of objects. So small entries and rows share arrays.
+/// </remarks>
+/// <param name="expectedRows">The number of rows for which space is reserved.</param>
+internal sealed class HistoryFileContent(int expectedRows = 0)
 {
     private const int SmallWorkflowBytes = 16 * 1_024;
+    private const int SharedArrayBytes = 8 * 1_024;
 
+    private readonly List<PendingBlock> _blocks = [];
+    private List<CompactCells> _openBlock = [];
     private long _blockBytes;
 
-    /// <summary>The entries of each block.</summary>
-    public List<List<CompactCells>> Blocks { get; } = [];
+    // The unused rest of the array that holds the details of the latest rows.
+    private Memory<byte> _detailsSpace;
+
+    /// <summary>The blocks of entries. Reading them closes the last block.</summary>
+    public List<PendingBlock> Blocks
+    {
+        get
+        {
+            CloseBlock();
+            return _blocks;
+        }
+    }
 
     /// <summary>The ordinal of the first entry in each block.</summary>
     public List<int> FirstOrdinals { get; } = [];
 
-    public List<HistoryRow> Rows { get; } = [];
+    public List<HistoryRow> Rows { get; } = new(expectedRows);
 
     public BucketSet Buckets { get; } = new();
 
     public int EntryCount { get; private set; }
 
-    /// <summary>Adds a group of workflows as the next entry. Returns the entry's outline and approximate size.</summary>
-    public (ArchiveOutline Outline, long Bytes) Add(ArchiveGroup archiveGroup)
+    /// <summary>Adds a group of workflows as the next entry, and returns the entry's approximate size.</summary>
+    public long Add(ArchiveGroup archiveGroup)
     {
         // Most groups are one small workflow, whose cells this path decodes only once.
-        if (archiveGroup is { Workflows: [{ MemoryBytes: < SmallWorkflowBytes } only], Tombstones: [] })
+        if (archiveGroup is { Workflows: [{ MemoryBytes: < SmallWorkflowBytes } only], Tombstones: [] }
+            && !DerivedRun.Of(only).HasTaskStates)
         {
-            var cells = only.All.ToList();
-            return Add(cells, [HistoryRow.Of(only, EntryCount, cells.Max(static cell => cell.Timestamp.PhysicalMs))]);
+            var cells = only.DecodeAll();
+            AddRow(HistoryRow.Of(only, EntryCount, cells.Max(static cell => cell.Timestamp.PhysicalMs)));
+            if (!DerivedRun.Of(only).HasTaskStates) only.DropDecodedState();
+            return AddEntry(only.Bucket, cells);
         }
 
         var rows = new List<HistoryRow>(1);
@@ -42,25 +63,45 @@ internal sealed class HistoryFileContent
     }
 
     /// <summary>Adds an entry from its cells, which must be sorted by key, and its rows.</summary>
-    public (ArchiveOutline Outline, long Bytes) Add(IEnumerable<Cell> cells, IReadOnlyList<HistoryRow> rows)
+    public long Add(IEnumerable<Cell> cells, IReadOnlyList<HistoryRow> rows)
     {
-        var entry = new CompactCells(rows[0].Bucket);
-        foreach (var cell in cells) entry.Add(cell);
-        var outline = ArchiveOutline.Of(entry);
-        entry.Close();
-        // A large entry gets its own block, because reading its neighbors would otherwise take as long as reading it.
-        if (Blocks.Count == 0 || _blockBytes >= HistoryFormat.BlockBytes || _blockBytes + entry.Bytes > HistoryFormat.PieceBytes)
+        foreach (var row in rows) AddRow(row);
+        return AddEntry(rows[0].Bucket, cells);
+    }
+
+    private void AddRow(HistoryRow row)
+    {
+        var length = row.Details.Length;
+        if (length > SharedArrayBytes / 8)
         {
-            Blocks.Add([]);
-            FirstOrdinals.Add(EntryCount);
-            _blockBytes = 0;
+            Rows.Add(row);
+            return;
         }
 
-        Blocks[^1].Add(entry);
+        if (length > _detailsSpace.Length) _detailsSpace = new byte[SharedArrayBytes];
+        row.Details.CopyTo(_detailsSpace);
+        Rows.Add(row with { Details = _detailsSpace[..length] });
+        _detailsSpace = _detailsSpace[length..];
+    }
+
+    private long AddEntry(int bucket, IEnumerable<Cell> cells)
+    {
+        var entry = CompactCells.Of(bucket, cells);
+
+        // A large entry gets its own block, because reading its neighbors would otherwise take as long as reading it.
+        if (_blockBytes >= HistoryFormat.BlockBytes || _blockBytes + entry.Bytes > HistoryFormat.PieceBytes) CloseBlock();
+        if (_openBlock.Count == 0) FirstOrdinals.Add(EntryCount);
+        _openBlock.Add(entry);
         _blockBytes += entry.Bytes;
-        Rows.AddRange(rows);
-        Buckets.Add(entry.Bucket);
+        Buckets.Add(bucket);
         EntryCount++;
-        return (outline, entry.Bytes);
+        return entry.Bytes;
+    }
+
+    private void CloseBlock()
+    {
+        if (_openBlock.Count == 0) return;
+        _blocks.Add(PendingBlock.Of(_openBlock));
+        (_openBlock, _blockBytes) = ([], 0);
     }
 }

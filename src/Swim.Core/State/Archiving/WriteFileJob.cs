@@ -17,8 +17,9 @@ internal sealed record WriteFileJob(int FileNumber, HistoryFileContent Content) 
     {
         var entryBlocks = Content.Blocks.ConvertAll(new BlockWriter(FileNumber).Measure);
         var rowBlocks = new List<byte[]>();
-        var sections = Enum.GetValues<SectionKind>().Select(kind => AddSection(rowBlocks, Content.Rows.FindAll(row => row.Section == kind)))
-            .ToList();
+        var order = Enumerable.Range(0, Content.Rows.Count).ToArray();
+        Array.Sort(Content.Rows.Select(static row => row.ListPosition).ToArray(), order);
+        var sections = Enum.GetValues<SectionKind>().Select(kind => AddSection(rowBlocks, entryBlocks.Count, RowsOf(kind, order))).ToList();
         var sizes = entryBlocks.Select(static block => block.StoredBytes).Concat(rowBlocks.Select(static block => block.LongLength));
         var end = 0L;
         var table = new HistoryTable(
@@ -34,49 +35,46 @@ internal sealed record WriteFileJob(int FileNumber, HistoryFileContent Content) 
         }
     }
 
-    private static IEnumerable<string> FilterKeysOf(RowDetails row)
-    {
-        IEnumerable<string> keys = row.Facts?.Labels ?? [];
-        if (row.Errors.Count > 0) keys = keys.Append(LabelFilter.HasErrors);
-        return row.Facts?.Rollback?.Failed > 0 ? keys.Append(LabelFilter.HasFailedUndos) : keys;
-    }
+    private IEnumerable<HistoryRow> RowsOf(SectionKind kind, int[] order) =>
+        order.Select(index => Content.Rows[index]).Where(row => row.Section == kind);
 
     // Appends a section's blocks: the list of kinds (distinct combinations of namespace, name and state), the label filter, and the rows.
     // An empty section has no blocks, and expiry times that never come.
-    private RowSection AddSection(List<byte[]> rowBlocks, List<HistoryRow> rows)
+    private RowSection AddSection(List<byte[]> rowBlocks, int entryBlockCount, IEnumerable<HistoryRow> rows)
     {
-        if (rows.Count == 0) return new RowSection(0, [], default, 0, long.MaxValue, long.MaxValue);
-        rows.Sort(static (left, right) => left.ListPosition.CompareTo(right.ListPosition));
-        var firstBlock = Content.Blocks.Count + rowBlocks.Count;
-        var kinds = rows.Select(static row => row.Kind).Distinct().ToList();
-        var labels = rows.Where(static row => !row.Details.IsEmpty).SelectMany(static row => FilterKeysOf(row.ReadDetails()));
-        rowBlocks.Add(HistoryFormat.Compress(CellPayloads.Write((ref writer) => writer.WriteList(kinds, RowCodec.WriteKind)), FileNumber));
-        rowBlocks.Add(HistoryFormat.Compress(LabelFilter.Build(labels), FileNumber));
-        var newestByBlock = AddRows(rowBlocks, rows, kinds.Index().ToDictionary(static pair => pair.Item, static pair => pair.Index));
-        // A child is deleted after its parent, regardless of its own times. Kept failures must not cause a search in every round.
-        var byHasOwnRetention = rows.Where(static row => !row.Kind.IsChild && row.RetentionMs != HistoryRow.KeptByDefault)
-            .ToLookup(static row => row.RetentionMs != HistoryRow.NoRetention);
-        return new RowSection(
-            firstBlock, newestByBlock, rows[^1].ListPosition.Created, rows.Max(static row => row.FinishedMs),
-            byHasOwnRetention[false].Select(static row => row.LastWriteMs).DefaultIfEmpty(long.MaxValue).Min(),
-            byHasOwnRetention[true].Select(static row => row.LastWriteMs + row.RetentionMs).DefaultIfEmpty(long.MaxValue).Min());
-    }
-
-    // Appends the blocks of rows, and returns the newest submission time in each block.
-    private List<HlcTimestamp> AddRows(List<byte[]> rowBlocks, List<HistoryRow> rows, Dictionary<RunKind, int> kinds)
-    {
-        var (newestByBlock, buffer) = (new List<HlcTimestamp>(), new ArrayBufferWriter<byte>());
-        for (var index = 0; index < rows.Count; index++)
+        var (blocks, newestByBlock, buffer) = (new List<byte[]>(), new List<HlcTimestamp>(), new ArrayBufferWriter<byte>());
+        var (kinds, filterKeys) = (new OrderedDictionary<RunKind, int>(), new List<string>());
+        var (oldest, lastFinishedMs, firstWriteMs, firstExpiryMs) = (default(HlcTimestamp), long.MinValue, long.MaxValue, long.MaxValue);
+        foreach (var row in rows)
         {
-            if (buffer.WrittenCount == 0) newestByBlock.Add(rows[index].ListPosition.Created);
+            if (buffer.WrittenCount == 0) newestByBlock.Add(row.ListPosition.Created);
+            kinds.TryAdd(row.Kind, kinds.Count, out var kindIndex);
             var writer = new MessagePackWriter(buffer);
-            RowCodec.Write(ref writer, rows[index], kinds[rows[index].Kind]);
+            RowCodec.Write(ref writer, row, kindIndex);
             writer.Flush();
-            if (buffer.WrittenCount < HistoryFormat.BlockBytes && index < rows.Count - 1) continue;
-            rowBlocks.Add(HistoryFormat.Compress(buffer.WrittenSpan, FileNumber));
-            buffer.ResetWrittenCount();
+            if (buffer.WrittenCount >= HistoryFormat.BlockBytes) CloseBlock();
+            filterKeys.AddRange(row.ReadFilterKeys());
+            (oldest, lastFinishedMs) = (row.ListPosition.Created, Math.Max(lastFinishedMs, row.FinishedMs));
+
+            // A child is deleted after its parent, regardless of its own times. Kept failures must not cause a search in every round.
+            if (row.Kind.IsChild || row.RetentionMs == HistoryRow.KeptByDefault) continue;
+            if (row.RetentionMs == HistoryRow.NoRetention) firstWriteMs = Math.Min(firstWriteMs, row.LastWriteMs);
+            else firstExpiryMs = Math.Min(firstExpiryMs, row.LastWriteMs + row.RetentionMs);
         }
 
-        return newestByBlock;
+        if (kinds.Count == 0) return new RowSection(0, [], default, 0, long.MaxValue, long.MaxValue);
+        if (buffer.WrittenCount > 0) CloseBlock();
+        var firstBlock = entryBlockCount + rowBlocks.Count;
+        var kindList = CellPayloads.Write((ref writer) => writer.WriteList(kinds.Keys.ToList(), RowCodec.WriteKind));
+        rowBlocks.Add(HistoryFormat.Compress(kindList, FileNumber));
+        rowBlocks.Add(HistoryFormat.Compress(LabelFilter.Build(filterKeys), FileNumber));
+        rowBlocks.AddRange(blocks);
+        return new RowSection(firstBlock, newestByBlock, oldest, lastFinishedMs, firstWriteMs, firstExpiryMs);
+
+        void CloseBlock()
+        {
+            blocks.Add(HistoryFormat.Compress(buffer.WrittenSpan, FileNumber));
+            buffer.ResetWrittenCount();
+        }
     }
 }

@@ -40,13 +40,14 @@ internal sealed class OfflineArchiver(CellStore store, IDisk disk, long batchByt
 
     private void WriteHistoryFile()
     {
-        var (content, entries) = (new HistoryFileContent(), new List<(Bucket Bucket, ArchiveOutline Outline)>());
+        var (content, entries) = (new HistoryFileContent(), new List<(Bucket Bucket, ArchiveGroup Group)>());
         foreach (var bucket in _changedBuckets.Select(number => store.Find(number)!))
         {
             foreach (var archiveGroup in FinishedIn(bucket))
             {
                 store.Budget.Reset();
-                entries.Add((bucket, content.Add(archiveGroup).Outline));
+                content.Add(archiveGroup);
+                entries.Add((bucket, archiveGroup));
                 foreach (var cells in archiveGroup.Workflows) DerivedRun.Of(cells).Trim();
             }
 
@@ -57,8 +58,8 @@ internal sealed class OfflineArchiver(CellStore store, IDisk disk, long batchByt
         var number = store.History.AllocateNumber();
         var written = new WriteFileJob(number, content).Run(new HistoryDisk(disk, 0));
         var file = store.History.Add(new HistoryFile(number, (HistoryTable?)written.Result ?? throw new DiskException(written.Failure!)));
-        foreach (var (ordinal, (bucket, outline)) in entries.Index())
-            bucket.MoveToArchive(new ArchiveAddress(bucket.Number, file, ordinal), outline, 0);
+        foreach (var (ordinal, (bucket, archiveGroup)) in entries.Index())
+            bucket.MoveToArchive(new ArchiveAddress(bucket.Number, file, ordinal), archiveGroup.Cells, 0);
     }
 
     // The derived state (the cached evaluation of a workflow's cells) is dropped at once, because one bucket can contain most of a node's

@@ -69,20 +69,28 @@ internal sealed partial class Bucket
     internal List<WorkflowCells> WorkflowsAt(ulong place) =>
         _workflowByPlace.TryGetValue(place, out var workflow) ? [.. workflow.AllAtPlace] : [];
 
-    /// <summary>Indexes an entry that has been written to a history file, and removes its workflows and tombstones from memory.</summary>
+    /// <summary>Indexes an entry of a history file, and removes any workflows and tombstones at its places from memory.</summary>
     internal void MoveToArchive(ArchiveAddress address, ArchiveOutline outline, long version)
     {
+        AddToIndex(address, outline, version);
+        EvictEntry(outline);
+    }
+
+    /// <summary>
+    /// Does the same for an entry whose cells are exactly those in memory at its places, so the digest and the cell count don't change.
+    /// </summary>
+    internal void MoveToArchive(ArchiveAddress address, IEnumerable<Cell> cells, long version)
+    {
+        var outline = ArchiveOutline.Of(cells);
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                !outline.Places.Any(place => IsLoaded(place)),
-                "cells that belong to a loaded entry are not archived a second time");
+                outline.Places.SelectMany(WorkflowsAt).Sum(static workflow => workflow.All.Count()) == outline.Totals.Cells,
+                "an entry has all cells that are in memory at its places");
         }
 
-        Archive ??= new BucketArchive(Number, Resources);
-        Archive.Add(address, outline);
-        Archive.Version = Math.Max(Archive.Version, version);
-        EvictEntry(outline);
+        AddToIndex(address, outline, version);
+        EvictPlaces(outline);
     }
 
     /// <summary>
@@ -207,16 +215,35 @@ internal sealed partial class Bucket
         if (_loadedAddresses.Count == 0) (_loadedByPlace, _loadedAddresses) = (null, null);
     }
 
-    // Evicting cells subtracts them from the digest and the cell count, so the entry's totals are added back afterward.
+    private void AddToIndex(ArchiveAddress address, ArchiveOutline outline, long version)
+    {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                !outline.Places.Any(place => IsLoaded(place)),
+                "cells that belong to a loaded entry are not archived a second time");
+        }
+
+        Archive ??= new BucketArchive(Number, Resources);
+        Archive.Add(address, outline);
+        Archive.Version = Math.Max(Archive.Version, version);
+    }
+
+    // The entry's totals replace those of the evicted cells in the digest and the cell count.
     private void EvictEntry(ArchiveOutline outline)
+    {
+        foreach (var workflow in outline.Places.SelectMany(WorkflowsAt)) SubtractFromTotals(workflow);
+        EvictPlaces(outline);
+        AdjustTotals(outline.Totals, isAdded: true);
+    }
+
+    private void EvictPlaces(ArchiveOutline outline)
     {
         foreach (var place in outline.Places)
         {
-            foreach (var workflow in WorkflowsAt(place)) EvictWorkflow(workflow.Id);
+            while (_workflowByPlace.TryGetValue(place, out var workflow)) EvictWorkflow(workflow);
             while (Tombstones.FirstAt(place) is { } deletedId) EvictTombstone(deletedId);
         }
-
-        AdjustTotals(outline.Totals, isAdded: true);
     }
 
     private void AdjustTotals(ArchiveTotals totals, bool isAdded)

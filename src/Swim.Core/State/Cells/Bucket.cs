@@ -240,13 +240,13 @@ internal sealed partial class Bucket
     }
 
     /// <summary>Adds the writer IDs that a validated cell refers to.</summary>
-    internal static void AddReferencedWriters(Cell cell, HashSet<ulong> referenced)
+    internal static void AddReferencedWriters(Cell cell, ICollection<ulong> referenced)
     {
         referenced.Add(cell.Dot.Writer);
         if (cell.IsReissued) return;
         if (cell.Key.Kind == CellKind.Status) referenced.Add(cell.Status.Detail.Result.Writer);
-        if (cell.Key.Kind == CellKind.Inputs)
-            referenced.UnionWith(RunPayloads.Inputs(cell).Inputs.Select(static input => input.Dot.Writer));
+        if (cell.Key.Kind != CellKind.Inputs) return;
+        foreach (var input in RunPayloads.Inputs(cell).Inputs) referenced.Add(input.Dot.Writer);
     }
 
     /// <summary>
@@ -264,22 +264,28 @@ internal sealed partial class Bucket
     /// </summary>
     internal WorkflowCells? RemoveWorkflow(WorkflowId id)
     {
-        if (Find(id) is null) return null;
+        if (Find(id) is not { } workflow) return null;
         Unarchive(id.Place);
         Version++;
-        return EvictWorkflow(id);
+        SubtractFromTotals(workflow);
+        EvictWorkflow(workflow);
+        return workflow;
     }
 
-    // Removes a workflow from memory. Unlike `RemoveWorkflow`, this neither unarchives its entry nor counts as a change.
-    private WorkflowCells? EvictWorkflow(WorkflowId id)
+    private void SubtractFromTotals(WorkflowCells workflow)
     {
-        if (Find(id) is not { } workflow) return null;
-        _workflows.Remove(new SortedWorkflow(id.Place, workflow));
         foreach (var cell in workflow.All)
         {
             Digest = unchecked(Digest - cell.WideDigest);
             CellCount--;
         }
+    }
+
+    // Removes a workflow from memory. Unlike `RemoveWorkflow`, this neither unarchives its entry nor changes the version and the totals.
+    private void EvictWorkflow(WorkflowCells workflow)
+    {
+        var id = workflow.Id;
+        _workflows.Remove(new SortedWorkflow(id.Place, workflow));
 
         // If the dictionary points to this workflow, another workflow with the same placement hash takes over its dictionary entry.
         if (_workflowByPlace[id.Place] == workflow && workflow.LeavePlace() is { } other) _workflowByPlace[id.Place] = other;
@@ -288,11 +294,10 @@ internal sealed partial class Bucket
         // When a bucket is copied, its whole history passes through this dictionary. Without trimming, the capacity would grow with the
         // history.
         if (_workflowByPlace.Capacity > Math.Max(PlaceCapacityMin, 4 * _workflowByPlace.Count)) _workflowByPlace.TrimExcess();
-        // The workflow's rows are about to be reused, so it moves to private pages where existing references can still read it.
+        // The workflow's rows are about to be reused, so it moves to detached pages where existing references can still read it.
         workflow.Detach();
         if (_pages.IsSparse) MoveToNewPages();
         workflow.OnRemoved();
-        return workflow;
     }
 
     private void EvictTombstone(WorkflowId workflow)

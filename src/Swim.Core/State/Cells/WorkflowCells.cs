@@ -12,6 +12,9 @@ internal sealed partial class WorkflowCells
 {
     private const int UnknownLevel = -1;
 
+    // A reference to a removed workflow keeps the payloads of all workflows in its pages alive, so only small workflows share them.
+    private const int SharedPagesBytesMax = 2_048;
+
     private readonly CellList _cells;
     private LastWrite _onlyWrite;
 
@@ -124,6 +127,13 @@ internal sealed partial class WorkflowCells
 
     /// <summary>Caches the workflow's cells as objects, because they are about to be read often.</summary>
     internal void CacheDecodedCells() => Resources.DecodedCells.Add(_cells);
+
+    /// <summary>Returns all cells, and keeps them decoded until <see cref="DropDecodedState"/> is called.</summary>
+    internal List<Cell> DecodeAll()
+    {
+        _cells.TryCacheDecoded();
+        return [.. All];
+    }
 
     /// <summary>Returns false if the workflow certainly has no cell of that kind.</summary>
     internal bool MayHave(CellKind kind) => _cells.MayHave(kind);
@@ -283,6 +293,13 @@ internal sealed partial class WorkflowCells
     /// <summary>Returns the cells of a kind whose subkey begins with the task's index, from all generations, in ascending order.</summary>
     public IEnumerable<Cell> OfTask(CellKind kind, int task) => MayHave(kind) ? CellsFrom(kind, new Subkey((ulong)task)) : [];
 
+    /// <summary>
+    /// Returns the subkeys of a task's cells of a kind whose second number is less than <paramref name="end"/>, in descending order. No
+    /// cell is decoded, and the first subkey takes one search however many there are.
+    /// </summary>
+    internal IEnumerable<Subkey> LatestSubkeysOf(CellKind kind, int task, ulong end = ulong.MaxValue) =>
+        MayHave(kind) ? _cells.SubkeysBefore(kind, new Subkey((ulong)task, end)).TakeWhile(key => key.A == (ulong)task) : [];
+
     /// <summary>The total size of the cells of kind <see cref="CellKind.OutputTail"/>.</summary>
     internal int OutputTailBytes => _extras?.OutputTailBytes ?? 0;
 
@@ -406,7 +423,7 @@ internal sealed partial class WorkflowCells
     internal void MoveTo(CellPages pages) => _cells.MoveTo(pages);
 
     /// <inheritdoc cref="CellList.Detach"/>
-    internal void Detach() => _cells.Detach();
+    internal void Detach() => _cells.Detach(mayShare: _memoryBytes <= SharedPagesBytesMax);
 
     /// <summary>Removes a result, a chunk of an old version of a schedule, or a cell of a dropped attempt.</summary>
     internal void Remove(Cell cell, long version)

@@ -21,17 +21,10 @@ internal readonly struct GSet(CellList cells, CellKind kind)
     public bool Contains(Subkey element) => cells.Locate(kind, element).IsFound;
 
     /// <summary>Returns the elements from <paramref name="first"/> on, in ascending order.</summary>
-    public IEnumerable<Cell> From(Subkey first) => cells.MayHave(kind) ? Enumerate(first) : [];
+    public IEnumerable<Cell> From(Subkey first) => cells.MayHave(kind) ? cells.From(kind, first) : [];
 
     /// <summary>
     /// Returns the change that adding the element would make, or null if the set already has an equal or greater cell for it.
     /// </summary>
     public CellChange? Merge(Cell element) => new LwwRegister(cells, kind, element.Key.Subkey).Merge(element);
-
-    private IEnumerable<Cell> Enumerate(Subkey first)
-    {
-        // A lambda in a struct can't capture a primary constructor parameter.
-        var setKind = kind;
-        return cells.From(cells.Locate(kind, first)).TakeWhile(cell => cell.Key.Kind == setKind);
-    }
 }

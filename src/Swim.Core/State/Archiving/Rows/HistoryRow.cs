@@ -48,6 +48,9 @@ internal readonly record struct HistoryRow(
     {
         var run = DerivedRun.Of(cells);
         var summary = run.Summary!;
+
+        // This comes first because it caches the submission, which the rest would otherwise decode several times.
+        var retentionMs = RetentionOf(cells);
         var (position, brief) = (new ListPlace(cells.Created, cells.Id), RunBriefs.Of(cells, default, withInput: true));
         var failure = RunMasks.Hide(cells, run.Failure);
         var details = new RowDetails(summary.Tasks, summary.Ended, summary.Failed, summary.HasUndos, summary.Facts, failure)
@@ -62,7 +65,7 @@ internal readonly record struct HistoryRow(
         };
         return new HistoryRow(
             new RunKind(summary.Namespace, summary.Name, summary.Outcome, cells.Lineage is not null),
-            position, entryOrdinal, summary.FinishedMs, lastWriteMs, RetentionOf(cells), CellPayloads.Write(details.Write));
+            position, entryOrdinal, summary.FinishedMs, lastWriteMs, retentionMs, CellPayloads.Write(details.Write));
     }
 
     public static HistoryRow Of(Cell tombstone, int entryOrdinal) => new(
@@ -81,6 +84,18 @@ internal readonly record struct HistoryRow(
     {
         var reader = new MessagePackReader(Details);
         return RowDetails.Read(ref reader);
+    }
+
+    /// <summary>Returns the row's keys for the <see cref="LabelFilter"/>, without decoding its text.</summary>
+    public IEnumerable<string> ReadFilterKeys()
+    {
+        if (Details.IsEmpty) return [];
+        var reader = new MessagePackReader(Details);
+        reader.ReadArrayHeader();
+        var details = RowDetails.ReadFields(ref reader);
+        IEnumerable<string> keys = details.Facts?.Labels ?? [];
+        if (details.Errors.Count > 0) keys = keys.Append(LabelFilter.HasErrors);
+        return details.Facts?.Rollback?.Failed > 0 ? keys.Append(LabelFilter.HasFailedUndos) : keys;
     }
 
     private static IEnumerable<(string Code, string Message)> ErrorsOf(WorkflowCells cells, RunSummary run)
@@ -162,7 +177,8 @@ internal sealed record RowDetails(int Tasks, int FinishedTasks, int FailedTasks,
 
     public void Write(ref MessagePackWriter writer) => Form.Write(ref writer, this);
 
-    private static RowDetails ReadFields(ref MessagePackReader from) => new(
+    /// <summary>Reads the leading fields, which the rows of every release have.</summary>
+    public static RowDetails ReadFields(ref MessagePackReader from) => new(
         from.ReadIndex(), from.ReadIndex(), from.ReadIndex(), from.ReadBoolean(), from.ReadOptional(FactsCodec.Read),
         from.ReadOptional(RunFailure.Form.Read))
     {

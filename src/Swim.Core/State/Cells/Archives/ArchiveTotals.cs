@@ -95,11 +95,18 @@ internal sealed class ArchiveTotals
         foreach (var writer in other._writers) AddWriterUsage(writer with { EntryCount = -writer.EntryCount });
     }
 
-    private void AddWriterUsage(WriterUsage delta)
+    // Returns the writer's position in the list, after inserting it if it is missing.
+    private int FindOrInsertWriter(ulong id)
     {
         var index = 0;
-        while (index < _writers.Count && _writers[index].Id < delta.Id) index++;
-        if (index == _writers.Count || _writers[index].Id != delta.Id) _writers.Insert(index, new WriterUsage(delta.Id, 0, 0));
+        while (index < _writers.Count && _writers[index].Id < id) index++;
+        if (index == _writers.Count || _writers[index].Id != id) _writers.Insert(index, new WriterUsage(id, 0, 0));
+        return index;
+    }
+
+    private void AddWriterUsage(WriterUsage delta)
+    {
+        var index = FindOrInsertWriter(delta.Id);
         _writers[index] = new WriterUsage(
             delta.Id, _writers[index].EntryCount + delta.EntryCount, Math.Max(_writers[index].HighestSeq, delta.HighestSeq));
         if (_writers[index].EntryCount <= 0) _writers.RemoveAt(index);
@@ -112,14 +119,20 @@ internal sealed class ArchiveTotals
     public sealed class Builder
     {
         private readonly ArchiveTotals _totals = new();
-        private readonly HashSet<ulong> _referencedWriters = [];
-        private readonly Dictionary<ulong, ulong> _highestSeqByWriter = [];
+        private readonly List<ulong> _cellWriters = [];
         private WorkflowId? _previousWorkflow;
 
         public void Add(Cell cell)
         {
-            Bucket.AddReferencedWriters(cell, _referencedWriters);
-            _highestSeqByWriter[cell.Dot.Writer] = Math.Max(_highestSeqByWriter.GetValueOrDefault(cell.Dot.Writer), cell.Dot.Seq);
+            _cellWriters.Clear();
+            Bucket.AddReferencedWriters(cell, _cellWriters);
+            foreach (var id in _cellWriters)
+            {
+                var index = _totals.FindOrInsertWriter(id);
+                var highestSeq = Math.Max(_totals._writers[index].HighestSeq, id == cell.Dot.Writer ? cell.Dot.Seq : 0);
+                _totals._writers[index] = new WriterUsage(id, 1, highestSeq);
+            }
+
             var isNewWorkflow = _previousWorkflow != cell.Key.Workflow;
             _previousWorkflow = cell.Key.Workflow;
             if (cell.Key.Kind == CellKind.Tombstone)
@@ -134,11 +147,6 @@ internal sealed class ArchiveTotals
         }
 
         /// <summary>Returns the totals. Call this method once, after the last cell.</summary>
-        public ArchiveTotals Build()
-        {
-            _totals._writers.AddRange(
-                _referencedWriters.Order().Select(id => new WriterUsage(id, 1, _highestSeqByWriter.GetValueOrDefault(id))));
-            return _totals;
-        }
+        public ArchiveTotals Build() => _totals;
     }
 }

@@ -18,11 +18,14 @@ internal sealed class BlockWriter(int fileNumber)
     private readonly byte[] _output = new byte[OutputBytes];
 
     /// <summary>
-    /// Compresses the entries only to measure their block. The file begins with a table that lists all block sizes, so each block is
-    /// compressed twice.
+    /// Compresses a block to measure it, because the file begins with a table of all block sizes. The result is kept only if the block was
+    /// in one array. Any other block is compressed again when it is written.
     /// </summary>
-    public EntryBlock Measure(IReadOnlyList<CompactCells> entries)
+    public EntryBlock Measure(PendingBlock pending)
     {
+        var (entries, content) = pending;
+        if (content is not null && HistoryFormat.Compress(content, fileNumber) is var stored)
+            return new EntryBlock([], [], stored.Length) { Stored = stored };
         var block = new EntryBlock(entries, [.. entries.Select(EncodedLengthOf)], 0);
         var storedBytes = (long)HistoryFormat.BlockHeaderBytes;
         Compress(block, piece => storedBytes += piece.Length);
@@ -32,6 +35,12 @@ internal sealed class BlockWriter(int fileNumber)
     /// <summary>Writes a measured block. The header is written last, because it contains the checksum.</summary>
     public void Write(IDiskFile file, long offset, EntryBlock block)
     {
+        if (block.Stored is { } stored)
+        {
+            file.Write(offset, stored);
+            return;
+        }
+
         var header = new byte[HistoryFormat.BlockHeaderBytes];
         BinaryPrimitives.WriteInt32LittleEndian(header.AsSpan(sizeof(uint)), block.ContentBytes);
         var checksum = Crc32C.Of(header.AsSpan(sizeof(uint)), (uint)fileNumber);
@@ -141,6 +150,9 @@ internal sealed class BlockWriter(int fileNumber)
 /// </summary>
 internal sealed record EntryBlock(IReadOnlyList<CompactCells> Entries, int[] Lengths, long StoredBytes)
 {
+    /// <summary>The block as it is stored, if that was kept. It then replaces the entries and their lengths.</summary>
+    public byte[]? Stored { get; init; }
+
     /// <summary>The block's size before compression.</summary>
     public int ContentBytes => Lengths.Sum(static length => BinaryHeaderOf(length).Length + length);
 

@@ -139,6 +139,34 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         }
     }
 
+    /// <summary>Returns the cells of a kind from the subkey on, in ascending order. No cell of another kind is decoded.</summary>
+    public IEnumerable<Cell> From(CellKind kind, Subkey first)
+    {
+        var position = Locate(kind, first);
+        for (var (segment, index) = (position.Segment, position.Index); segment < _segmentCount; (segment, index) = (segment + 1, 0))
+        {
+            for (; index < Segments[segment].Count; index++)
+            {
+                if (_pages[Segments[segment].Rows[index]].Kind != kind) yield break;
+                yield return CellAt(segment, index);
+            }
+        }
+    }
+
+    /// <summary>Returns the subkeys of a kind that are less than the given one, in descending order. No cell is decoded.</summary>
+    public IEnumerable<Subkey> SubkeysBefore(CellKind kind, Subkey end)
+    {
+        var position = Locate(kind, end);
+        for (var segment = position.Segment; segment >= 0; segment--)
+        {
+            for (var index = (segment == position.Segment ? position.Index : Segments[segment].Count) - 1; index >= 0; index--)
+            {
+                if (_pages[Segments[segment].Rows[index]].Kind != kind) yield break;
+                yield return _pages[Segments[segment].Rows[index]].Subkey;
+            }
+        }
+    }
+
     /// <summary>Stores a cell at the position that <see cref="Locate"/> returned, replacing any cell that is there.</summary>
     public void Put(CellPosition position, Cell cell, bool mayUseTemplate = true)
     {
@@ -177,13 +205,14 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
     }
 
     /// <summary>
-    /// Moves the cells to private pages, so that the bucket can reuse their rows. The list can then still be read, but not changed.
+    /// Moves the cells to pages outside the pool, so that the bucket can reuse their rows. The list can then still be read, but not
+    /// changed.
     /// </summary>
-    public void Detach()
+    public void Detach(bool mayShare)
     {
         var rows = 0;
         foreach (var segment in Segments[.._segmentCount]) rows += segment.Count;
-        MoveTo(_pages.CreateDetached(rows));
+        MoveTo(mayShare ? _pages.ReserveDetached(rows) : _pages.CreateDetached(rows));
     }
 
     private void FreeRow(CellPosition position)

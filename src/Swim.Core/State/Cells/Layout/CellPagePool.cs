@@ -17,6 +17,7 @@ internal readonly record struct CellPage(CellRow[] Slab, int Offset)
 internal sealed class CellPagePool
 {
     private const int SlabRowsMax = 1_024 * CellPage.Rows;
+    private const int SharedDetachedRows = 4 * CellPage.Rows;
 
     // Shrinking must free enough to matter, and must move few enough pages to fit into one turn.
     private const int FreePagesToShrink = 64;
@@ -33,6 +34,9 @@ internal sealed class CellPagePool
     private long _busyAtTicks;
     private bool _isShrinking;
 
+    // The pages that the latest removed workflows share, and the number of their unused rows.
+    private (CellPages? Pages, int FreeRows) _detached;
+
     /// <summary>The shared payloads from which similar payloads are stored as differences.</summary>
     public PayloadTemplates Templates { get => field ??= new(); private init; }
 
@@ -40,6 +44,22 @@ internal sealed class CellPagePool
     /// Creates a pool for exactly this many cells that will soon be garbage. Its array isn't pinned, so it is collected cheaply.
     /// </summary>
     public CellPagePool CreateDetached(int rows) => new() { Templates = Templates, _slab = new CellRow[rows] };
+
+    /// <summary>
+    /// Returns pages outside the pool with room for this many cells, which several removed workflows share. A removed workflow is usually
+    /// in the oldest generation, so whatever it refers to is promoted although both are garbage. Sharing keeps those objects few.
+    /// </summary>
+    public CellPages ReserveDetached(int rows)
+    {
+        if (_detached.Pages is null || rows > _detached.FreeRows)
+        {
+            var capacity = Math.Max(rows, SharedDetachedRows);
+            _detached = (new CellPages(CreateDetached(capacity)), capacity);
+        }
+
+        _detached.FreeRows -= rows;
+        return _detached.Pages!;
+    }
 
     /// <summary>Returns a page, whose content is undefined.</summary>
     public CellPage Rent()

@@ -91,6 +91,9 @@ internal sealed class CellPages(CellPagePool pool)
     /// </summary>
     public CellPages CreateDetached(int rows) => new(pool.CreateDetached(rows));
 
+    /// <inheritdoc cref="CellPagePool.ReserveDetached"/>
+    public CellPages ReserveDetached(int rows) => pool.ReserveDetached(rows);
+
     /// <summary>Returns all pages to the pool. No row may be read afterward.</summary>
     public void Release()
     {

@@ -20,6 +20,11 @@ internal sealed class PayloadTemplates
     // A candidate is compared with this many payloads before it is replaced, because the jobs of several handlers may alternate.
     private const int TrialsMax = 16;
 
+    // Payloads with random arguments never resemble each other more than their template. So after this many failed comparisons, only a
+    // sample of the payloads that have a template is compared. The period is a prime, so that alternating handlers are all sampled.
+    private const int MissesBeforeSampling = 256;
+    private const int SamplingPeriod = 17;
+
     private readonly Dictionary<CellKind, List<byte[]>> _templatesByKind = [];
     private readonly Dictionary<(CellKind Kind, int Size), SizeClass> _sizeClasses = [];
     private byte[] _bestDelta = new byte[PayloadDelta.LengthMax];
@@ -55,9 +60,11 @@ internal sealed class PayloadTemplates
 
         // A payload that already matches a template well doesn't become one, so that the remaining templates are left for other handlers.
         if (sizeClass.TemplateNumbers.Count == TemplatesPerSizeMax || length <= payload.Length / 8) return best;
+        if (best != 0 && ++sizeClass.Misses > MissesBeforeSampling && sizeClass.Misses % SamplingPeriod != 0) return best;
         if (!MatchesCandidate(sizeClass, cell, deltaBytesMax: best == 0 ? length : length / 2)) return best;
         if (!_templatesByKind.TryGetValue(key.Kind, out var templates)) _templatesByKind[key.Kind] = templates = [];
         templates.Add(payload);
+        sizeClass.Misses = 0;
         sizeClass.TemplateNumbers.Add((byte)templates.Count);
         return best;
     }
@@ -91,5 +98,8 @@ internal sealed class PayloadTemplates
 
         /// <summary>How many more comparisons may fail before the candidate is replaced.</summary>
         public int TrialsLeft { get; set; }
+
+        /// <summary>The number of payloads since the last new template that have matched a template poorly.</summary>
+        public long Misses { get; set; }
     }
 }
