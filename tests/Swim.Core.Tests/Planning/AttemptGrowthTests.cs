@@ -10,7 +10,7 @@ using Xunit.Abstractions;
 
 namespace Swim.Core.Tests.Planning;
 
-/// <summary>Measures the stored bytes that each further attempt or round adds to a workflow and its children.</summary>
+/// <summary>Measures the stored bytes that each further attempt or round adds to a workflow and its children, and its cost.</summary>
 public sealed class AttemptGrowthTests(ITestOutputHelper output)
 {
     private const int Warmup = 10, Measured = 20;
@@ -40,6 +40,27 @@ public sealed class AttemptGrowthTests(ITestOutputHelper output)
     [InlineData(""" "run":{"tasks":[{"id":"t","tool":"a:step"}],"output":"$OUTPUT[t]"}, """ + Until, 2_000)]
     public void What_a_rollback_may_need_for_each_attempt_or_round_is_small(string task, int bytesMax) =>
         Assert.InRange(BytesPerAttempt(Place.TopLevel, task), 1, bytesMax);
+
+    [Theory, Trait("Speed", "Slow")]
+    [InlineData(false), InlineData(true)]
+    public void A_late_retry_allocates_about_as_much_as_an_early_one(bool isManual)
+    {
+        var run = Start(Place.TopLevel, Retry);
+        var allocated = new List<long>();
+        for (var retry = 0; retry < 90; retry++)
+        {
+            var given = run.Take("step");
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            End(run, given, AttemptOutcomeKind.Failed, [], new TaskFailure("DOWN", "The endpoint is down.", !isManual));
+            if (isManual) run.Cluster.RunFor(100);
+            if (isManual) Assert.IsNotType<Refused>(run.Cluster.Ask(1, new RetryCommand("default", run.Id)));
+            allocated.Add(GC.GetAllocatedBytesForCurrentThread() - before);
+        }
+
+        var (early, late) = (allocated[5..15].Min(), allocated[^10..].Min());
+        output.WriteLine($"{early} bytes for an early retry, and {late} for a late one");
+        Assert.InRange(late, 0, early * 3 / 2);
+    }
 
     [Fact]
     public void A_blocked_workflow_method_does_not_grow()

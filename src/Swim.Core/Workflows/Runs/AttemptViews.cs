@@ -47,11 +47,9 @@ internal static class AttemptViews
 
     // The subkey identifies the attempt: A is the task, B is the generation (high half) and attempt number (low half), and C is the
     // executor.
-    private static IEnumerable<Subkey> AttemptKeysOf(WorkflowCells cells, int task) => cells.OfTask(CellKind.AttemptEnd, task)
-        .Concat(cells.OfTask(CellKind.OutputTail, task))
-        .Select(static cell => cell.Key.Subkey)
-        .Distinct()
-        .OrderDescending();
+    private static IEnumerable<Subkey> AttemptKeysOf(WorkflowCells cells, int task) => cells.MayHave(CellKind.OutputTail)
+        ? cells.LatestSubkeysOf(CellKind.AttemptEnd, task).Union(cells.LatestSubkeysOf(CellKind.OutputTail, task)).OrderDescending()
+        : cells.LatestSubkeysOf(CellKind.AttemptEnd, task);
 
     // A cancelled attempt has no `AttemptEnd` cell, so its error is taken from the task's status.
     private static AttemptView Of(WorkflowCells cells, Subkey key, TaskStatus status)

@@ -87,12 +87,12 @@ internal static partial class MergeReports
         public (bool, int, NodeId, ulong) Identity => (Reported.IsSuccess, Reported.Attempt, Reported.Executor, Token);
     }
 
-    // Collects all finished executions by task and generation. An execution that two owners stored counts once.
+    // Collects the finished executions by task and generation. An execution that two owners stored counts once. A generation that has only
+    // failures of distinct attempts can't be reported, so its cells aren't decoded. Otherwise, each manual retry would cost more.
     private static SortedDictionary<(int Task, int Generation), List<ExecutionRecord>> CollectExecutions(
         WorkflowCells cells, WorkflowDefinition definition)
     {
         var runs = new SortedDictionary<(int, int), List<ExecutionRecord>>();
-        foreach (var cell in cells.OfKind(CellKind.AttemptEnd)) Add(cell, FailedAttemptOf(cell));
         foreach (var cell in cells.OfKind(CellKind.Result)) Add(cell, ResultOf(cell));
         foreach (var cell in cells.OfKind(CellKind.Duplicate)) Add(cell, DuplicateOf(cell));
         foreach (var cell in cells.OfKind(CellKind.Displaced))
@@ -101,7 +101,24 @@ internal static partial class MergeReports
             Add(cell, ReplacementOf(cells, cell));
         }
 
+        for (var task = 0; task < definition.Tasks.Count && cells.MayHave(CellKind.AttemptEnd); task++) AddFailures(task);
         return runs;
+
+        void AddFailures(int task)
+        {
+            var (keys, previous) = (cells.LatestSubkeysOf(CellKind.AttemptEnd, task), (ulong?)null);
+            foreach (var key in keys)
+            {
+                if (key.B == previous) runs.TryAdd((task, (int)(key.B >> 32)), []);
+                previous = key.B;
+            }
+
+            foreach (var key in keys.Where(key => runs.ContainsKey((task, (int)(key.B >> 32)))))
+            {
+                var cell = cells.Find(CellKind.AttemptEnd, key)!;
+                Add(cell, FailedAttemptOf(cell));
+            }
+        }
 
         void Add(Cell cell, (int Generation, ExecutionRecord Run)? entry)
         {

@@ -41,8 +41,7 @@ internal static class Generations
     {
         if (FindRetryKey(cells, task.Index, generation) is { } retry) return (int)(uint)retry.C;
         if (task.Flow.Until is null || MayBeRerun(cells, task)) return generation;
-        var last = cells.OfTask(CellKind.Reopened, task.Index).LastOrDefault(cell => cell.Key.Subkey.B < (ulong)generation);
-        return (int)(uint)(last?.Key.Subkey.C ?? 0);
+        return (int)(uint)cells.LatestSubkeysOf(CellKind.Reopened, task.Index, (ulong)generation).FirstOrDefault().C;
     }
 
     /// <summary>
@@ -55,12 +54,11 @@ internal static class Generations
     /// Returns the generation that the last manual retry started, up to the given generation. Returns 0 if there was none.
     /// </summary>
     public static int LastRetry(WorkflowCells cells, int task, int generation = int.MaxValue) => !cells.HasRetries ? 0
-        : (int)(cells.OfTask(CellKind.Reopened, task).LastOrDefault(cell => cell.Key.Subkey.B <= (ulong)generation)?.Key.Subkey.B ?? 0);
+        : (int)cells.LatestSubkeysOf(CellKind.Reopened, task, (ulong)generation + 1).FirstOrDefault().B;
 
     /// <summary>Returns the round of <c>until</c>, starting at 1. A manual retry repeats its round instead of starting a new one.</summary>
     public static int RoundOf(WorkflowCells cells, int task, int generation) => generation + 1 - (!cells.HasRetries ? 0
-        : cells.OfTask(CellKind.Reopened, task).Select(static cell => cell.Key.Subkey.B).Distinct()
-            .Count(retried => retried <= (ulong)generation));
+        : cells.LatestSubkeysOf(CellKind.Reopened, task, (ulong)generation + 1).DistinctBy(static key => key.B).Count());
 
     /// <summary>
     /// Returns true if the task can get a new generation automatically, through another round or the planner's correction of a control
