@@ -49,11 +49,10 @@ public sealed class AttemptGrowthTests(ITestOutputHelper output)
         var allocated = new List<long>();
         for (var retry = 0; retry < 90; retry++)
         {
-            var given = run.Take("step");
             var before = GC.GetAllocatedBytesForCurrentThread();
-            End(run, given, AttemptOutcomeKind.Failed, [], new TaskFailure("DOWN", "The endpoint is down.", !isManual));
-            if (isManual) run.Cluster.RunFor(100);
-            if (isManual) Assert.IsNotType<Refused>(run.Cluster.Ask(1, new RetryCommand("default", run.Id)));
+            End(run, run.Take("step"), AttemptOutcomeKind.Failed, [], new TaskFailure("DOWN", "The endpoint is down.", !isManual));
+            run.Cluster.RunFor(100);
+            if (isManual) Assert.IsType<Operated>(run.Cluster.Ask(1, new RetryCommand("default", run.Id) { RequestId = $"r{retry}" }));
             allocated.Add(GC.GetAllocatedBytesForCurrentThread() - before);
         }
 

@@ -11,7 +11,7 @@ public sealed class ArchivingCostTests(ITestOutputHelper output)
     private const int Workflows = 200;
 
     [Fact]
-    public void A_small_workflow_is_decoded_once_and_leaves_nothing_cached()
+    public void A_small_workflow_allocates_little_and_leaves_nothing_cached()
     {
         var cluster = new SealingCluster(adjust: static world => world.Archiving = null);
         var submissions = SealingCluster.KeysOf(static bucket => bucket == 0).Take(Workflows)

@@ -1,5 +1,4 @@
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.State;
 
@@ -46,12 +45,10 @@ internal sealed class HistoryFileContent(int expectedRows = 0)
     public long Add(ArchiveGroup archiveGroup)
     {
         // Most groups are one small workflow, whose cells this path decodes only once.
-        if (archiveGroup is { Workflows: [{ MemoryBytes: < SmallWorkflowBytes } only], Tombstones: [] }
-            && !DerivedRun.Of(only).HasTaskStates)
+        if (archiveGroup is { Workflows: [{ MemoryBytes: < SmallWorkflowBytes } only], Tombstones: [] })
         {
-            var cells = only.DecodeAll();
+            var cells = only.All.ToList();
             AddRow(HistoryRow.Of(only, EntryCount, cells.Max(static cell => cell.Timestamp.PhysicalMs)));
-            if (!DerivedRun.Of(only).HasTaskStates) only.DropDecodedState();
             return AddEntry(only.Bucket, cells);
         }
 

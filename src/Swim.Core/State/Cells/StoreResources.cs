@@ -21,6 +21,9 @@ internal sealed class StoreResources(
     /// <summary>The workflows that currently cache their cells as objects.</summary>
     public DecodedCellCache DecodedCells { get; } = new();
 
+    /// <summary>The submission that was decoded last, and its workflow. A summary row needs it several times.</summary>
+    public (WorkflowCells? Workflow, DefinitionValue? Value) LastSubmission { get; set; }
+
     /// <summary>The current turn's work budget, to which computations on the cells are charged.</summary>
     public TurnBudget Budget { get; } = new();
 

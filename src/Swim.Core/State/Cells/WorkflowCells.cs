@@ -100,7 +100,7 @@ internal sealed partial class WorkflowCells
         get
         {
             if (_isParsed || !IsComplete || IsQuarantined) return _parsedDefinition;
-            if (BytesOf(Plan is { Length: > 0 } plan ? plan : Submission!.Definition) is not { } canonical) return null;
+            if (CanonicalDefinition is not { } canonical) return null;
             using var scope = BeginWorkScope();
             Resources.Budget.Spend(canonical.Length);
             var definition = IsAboveThisNode || !DefinitionValue.IsPossibleName(Submission!.Namespace)
@@ -112,6 +112,16 @@ internal sealed partial class WorkflowCells
             if (_parsedDefinition is { } parsed && !_isRemoved) Resources.Memory.Retain(parsed, canonical.Span);
             return _parsedDefinition;
         }
+    }
+
+    /// <summary>Returns <see cref="Definition"/> without caching it. Call this only if that property has had a value.</summary>
+    internal WorkflowDefinition PeekDefinition()
+    {
+        if (_parsedDefinition is not null) return _parsedDefinition;
+        using var scope = BeginWorkScope();
+        var canonical = CanonicalDefinition!.Value;
+        Resources.Budget.Spend(canonical.Length);
+        return Resources.Definitions.GetOrParse(canonical)!;
     }
 
     /// <summary>The derived state that is notified of each change, if there is any.</summary>
@@ -127,13 +137,6 @@ internal sealed partial class WorkflowCells
 
     /// <summary>Caches the workflow's cells as objects, because they are about to be read often.</summary>
     internal void CacheDecodedCells() => Resources.DecodedCells.Add(_cells);
-
-    /// <summary>Returns all cells, and keeps them decoded until <see cref="DropDecodedState"/> is called.</summary>
-    internal List<Cell> DecodeAll()
-    {
-        _cells.TryCacheDecoded();
-        return [.. All];
-    }
 
     /// <summary>Returns false if the workflow certainly has no cell of that kind.</summary>
     internal bool MayHave(CellKind kind) => _cells.MayHave(kind);
@@ -173,6 +176,7 @@ internal sealed partial class WorkflowCells
         if (!_isRemoved) Resources.Memory.TemplateSavedBytes -= TemplateSavedBytes;
         _isRemoved = true;
         Observer?.OnRemoved(freedBytes);
+        ForgetLastSubmission();
     }
 
     /// <summary>
@@ -252,8 +256,13 @@ internal sealed partial class WorkflowCells
         blob.ChunkCount == 0 ? blob.Inline : blob.Assemble(part => Find(CellKind.Chunk, part)?.Payload);
 
     /// <summary>Returns <see cref="Submission"/> without caching it, so that an idle workflow stays small.</summary>
-    internal DefinitionValue? PeekSubmission() =>
-        _submission ?? (Find(CellKind.Definition, default) is { } cell ? DecodeSubmission(cell) : null);
+    internal DefinitionValue? PeekSubmission()
+    {
+        if (_submission is not null) return _submission;
+        if (Resources.LastSubmission.Workflow != this)
+            Resources.LastSubmission = (this, Find(CellKind.Definition, default) is { } cell ? DecodeSubmission(cell) : null);
+        return Resources.LastSubmission.Value;
+    }
 
     // Returns the first part of a blob, which is enough to determine a definition's language level.
     internal ReadOnlyMemory<byte>? FirstChunkOf(Blob blob) =>
@@ -261,6 +270,13 @@ internal sealed partial class WorkflowCells
 
     // The plan to which the document was compiled. It is null until it has arrived, and for workflows that have none.
     private Blob? Plan => Level > 0 && Find(CellKind.Plan, default) is { } cell ? _extras?.Original?.Plan ?? CellPayloads.Plan(cell) : null;
+
+    private ReadOnlyMemory<byte>? CanonicalDefinition => BytesOf(Plan is { Length: > 0 } plan ? plan : PeekSubmission()!.Definition);
+
+    private void ForgetLastSubmission()
+    {
+        if (Resources.LastSubmission.Workflow == this) Resources.LastSubmission = default;
+    }
 
     private DefinitionValue DecodeSubmission(Cell cell) => _extras?.Original is { } original
         ? CellPayloads.Definition(cell) with { Namespace = original.Namespace, Definition = original.Definition, Input = original.Input }
@@ -412,6 +428,7 @@ internal sealed partial class WorkflowCells
         if (_extras is { ContinuationKey: not 0 and var keyPlace } && OwningBucket is { } owner)
             (owner.ContinuationKeys ??= new()).Add(keyPlace, Id);
         PutWithTemplate(position, cell);
+        ForgetLastSubmission();
         if (!isCopy) Observer?.OnCellChanged(cell.Key);
         if (cell.Key.Kind == CellKind.Definition) _submission = null;
 

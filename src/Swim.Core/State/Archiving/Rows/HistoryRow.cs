@@ -48,9 +48,6 @@ internal readonly record struct HistoryRow(
     {
         var run = DerivedRun.Of(cells);
         var summary = run.Summary!;
-
-        // This comes first because it caches the submission, which the rest would otherwise decode several times.
-        var retentionMs = RetentionOf(cells);
         var (position, brief) = (new ListPlace(cells.Created, cells.Id), RunBriefs.Of(cells, default, withInput: true));
         var failure = RunMasks.Hide(cells, run.Failure);
         var details = new RowDetails(summary.Tasks, summary.Ended, summary.Failed, summary.HasUndos, summary.Facts, failure)
@@ -65,7 +62,7 @@ internal readonly record struct HistoryRow(
         };
         return new HistoryRow(
             new RunKind(summary.Namespace, summary.Name, summary.Outcome, cells.Lineage is not null),
-            position, entryOrdinal, summary.FinishedMs, lastWriteMs, retentionMs, CellPayloads.Write(details.Write));
+            position, entryOrdinal, summary.FinishedMs, lastWriteMs, RetentionOf(cells), CellPayloads.Write(details.Write));
     }
 
     public static HistoryRow Of(Cell tombstone, int entryOrdinal) => new(
@@ -113,7 +110,7 @@ internal readonly record struct HistoryRow(
         _ when DerivedRun.Of(cells).Summary is { Facts.Rollback.Failed: > 0 } => Forever,
         true when KeptFailures.IsAlwaysKept(cells) => Forever,
         true when KeptFailures.IsKeptByDefault(cells) => KeptByDefault,
-        _ => (long?)cells.Definition!.Retention?.TotalMilliseconds ?? NoRetention,
+        _ => (long?)cells.PeekDefinition().Retention?.TotalMilliseconds ?? NoRetention,
     };
 
     // A tombstone can hold a job key's record (`KeyRecord`) instead of a deleted workflow. Such a record has a creation time in the future,

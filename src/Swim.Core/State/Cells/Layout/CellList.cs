@@ -222,8 +222,14 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         _pages.Remove(row);
     }
 
-    // Kinds below 128 (registers and statuses) share 40 of the bits, and the others (set elements) share 24.
-    private static ulong BitOf(CellKind kind) => 1UL << (int)((uint)kind < 128 ? (uint)kind % 40 : 40 + ((uint)kind % 24));
+    // Kinds below 128 (registers and statuses) share 40 of the bits, and the others (set elements) share 24. Every job is asked for the two
+    // exceptions, which would otherwise share a bit with its plan and its result.
+    private static ulong BitOf(CellKind kind) => 1UL << kind switch
+    {
+        CellKind.UnconfirmedCall => 19,
+        CellKind.Kept => 20,
+        _ => (int)((uint)kind < 128 ? (uint)kind % 40 : 40 + ((uint)kind % 24)),
+    };
 
     private Cell CellAt(int segment, int index) => _decoded is null ? Decode(segment, index) : _decoded[index] ??= Decode(segment, index);
 
