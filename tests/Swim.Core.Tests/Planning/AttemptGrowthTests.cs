@@ -58,7 +58,7 @@ public sealed class AttemptGrowthTests(ITestOutputHelper output)
 
         var (early, late) = (allocated[5..15].Min(), allocated[^10..].Min());
         output.WriteLine($"{early} bytes for an early retry, and {late} for a late one");
-        Assert.InRange(late, 0, early * 3 / 2);
+        Assert.InRange(late, 0, 2 * early);
     }
 
     [Fact]

@@ -31,6 +31,6 @@ public sealed class ArchivingCostTests(ITestOutputHelper output)
         output.WriteLine($"{bytes} bytes per workflow");
         Assert.Equal(Workflows, content.EntryCount);
         Assert.Equal(usedBytes, bucket.Resources.Memory.Bytes);
-        Assert.InRange(bytes, 0, 6_000);
+        Assert.InRange(bytes, 0, 4_500);
     }
 }
