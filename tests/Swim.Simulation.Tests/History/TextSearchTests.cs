@@ -105,6 +105,9 @@ public sealed class TextSearchTests
         var cluster = new SealingCluster();
         Submit(cluster, 1, Succeeds);
         cluster.Run(5);
+
+        // Otherwise, the restart may replay the workflow from the log, and archive it again with its values.
+        cluster.Checkpoint();
         RemoveSearchableValues(cluster);
         cluster.DamagePacks();
 
