@@ -59,7 +59,8 @@ internal sealed class LossRecord
     /// <summary>Returns the losses that the task may have caused, in ascending order, except for the attempts that were dropped.</summary>
     public static IEnumerable<(int Attempt, CrashLoss Loss)> StoredCrashesOf(WorkflowCells cells, int task, int generation) =>
         // Subkey B has the generation in its upper half, and the attempt number in its lower half.
-        cells.OfTask(CellKind.AttemptEnd, task).Where(cell => cell.Key.Subkey.B >> 32 == (ulong)generation)
+        cells.CellsFrom(CellKind.AttemptEnd, CellPayloads.AttemptEndKey(task, generation, 0, NodeId.None))
+            .TakeWhile(cell => cell.Key.Subkey.B >> 32 == (ulong)generation)
             .Select(static cell => (Cell: cell, End: CellPayloads.AttemptEnd(cell)))
             .Where(static loss =>
                 loss.End is { Lost: true, Failure.Code: not (LossPolicy.Stopped or LossPolicy.NotStarted or LossPolicy.Preempted) })
