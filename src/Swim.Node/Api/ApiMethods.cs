@@ -233,6 +233,9 @@ internal static class ApiMethods
     /// <summary>Returns the row for a gRPC method, or null if the method isn't in Swim's proto files.</summary>
     public static ApiMethod? Find(IMethod method) => ByPath.GetValueOrDefault(method.FullName);
 
+    /// <summary>Returns the access rule of the gRPC method at a path.</summary>
+    public static MethodRule RuleAt(string path) => ByPath[path].Rule;
+
     public static ApiMethod Named(string name) => All.First(method => method.Rule.Name == name);
 
     /// <summary>Creates the HTTP routes. The callback supplies what performs the calls of a request.</summary>

@@ -3,12 +3,15 @@ using Grpc.Core;
 namespace Swim.Node.Calls;
 
 /// <summary>
-/// The <c>ServerCallContext</c> for an in-process call, or for one entry of a batch, whose caller has no identity. There is no HTTP
-/// request behind it. Its token already covers the deadline and the node's shutdown.
+/// The <c>ServerCallContext</c> for an in-process call, or for one entry of a batch. There is no HTTP request behind it. Its token already
+/// covers the deadline and the node's shutdown.
 /// </summary>
 internal sealed class DirectContext((string Parent, string State) trace, CancellationToken cancellation) : ServerCallContext
 {
     public (string Parent, string State) Trace => trace;
+
+    /// <summary>The security context that <c>ApiCall.Of</c> returns, or null if the caller has full access and no identity.</summary>
+    public object? Caller { get; init; }
 
     /// <summary>True if error messages should name the application's settings instead of the flags of <c>swim node</c>.</summary>
     public bool UsesSettingNames { get; init; }

@@ -43,6 +43,9 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters co
     /// <summary>The token of the application that hosts this node. This node doesn't apply rate limits to it.</summary>
     public string ApplicationToken => _applicationToken;
 
+    /// <summary>The parsed form of <see cref="ApplicationToken"/>.</summary>
+    public ClusterToken ApplicationIdentity { get; private set; } = null!;
+
     public ulong ApplicationTokenId { get; } = ClusterToken.NewId();
 
     /// <summary>
@@ -97,6 +100,7 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters co
         var (trust, token) =
             (Tls.Trust, new ClusterToken(ClusterToken.UserPrefix, ApplicationTokenId, Tls.Trust.CreatedAt + ApplicationTokenLifetime));
         _applicationToken = trust.Primary.Sign(token with { Name = "application", Grants = "admin" });
+        ApplicationIdentity = ClusterToken.Read(_applicationToken)!;
         _workerToken = trust.Primary.Sign(token with { Id = ClusterToken.NewId(), Name = "pools", Grants = PoolGrants });
         WriteFiles();
     }

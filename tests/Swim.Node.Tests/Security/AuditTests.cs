@@ -43,10 +43,24 @@ public sealed class AuditTests
     public void The_newest_sixteen_files_are_kept()
     {
         using var folder = new TemporaryDirectory();
-        var file = new AuditFile(folder["a"], new SecurityLog(NullLogger.Instance), bytesMax: 1);
-        for (var line = 1; line <= 20; line++) Assert.True(file.TryAppend($"{line}"));
+        using var file = new AuditFile(folder["a"], new SecurityLog(NullLogger.Instance), bytesMax: 1);
+        for (var line = 1; line <= 20; line++) Assert.True(file.TryAppend(System.Text.Encoding.UTF8.GetBytes($"{line}")));
         Assert.Equal(("20\n", "5\n"), (File.ReadAllText(folder["a"]), File.ReadAllText(folder["a.15"])));
         Assert.Equal(16, Directory.GetFiles(folder.Path).Length);
+    }
+
+    [Fact]
+    public void The_next_line_starts_a_new_file_after_a_tool_has_moved_or_truncated_it()
+    {
+        using var folder = new TemporaryDirectory();
+        using var file = new AuditFile(folder["a"], new SecurityLog(NullLogger.Instance));
+        Assert.True(file.TryAppend("1"u8) && file.TryAppend("2"u8));
+        File.Move(folder["a"], folder["moved"]);
+        Assert.True(file.TryAppend("3"u8));
+        Assert.Equal(("1\n2\n", "3\n"), (File.ReadAllText(folder["moved"]), File.ReadAllText(folder["a"])));
+        File.WriteAllText(folder["a"], "");
+        Assert.True(file.TryAppend("4"u8));
+        Assert.Equal("4\n", File.ReadAllText(folder["a"]));
     }
 
     [Fact]

@@ -8,8 +8,9 @@ using Swim.Node.Serving;
 namespace Swim.Node.Api.Local;
 
 /// <summary>
-/// A fast path for a call from an application to the node in its own process. It has no security context, and doesn't copy
-/// the request. The caller sees the same errors as from a <see cref="LocalCall"/>.
+/// A fast path for a call from an application to the node in its own process. It builds no HTTP context, and doesn't copy the
+/// request. The call has the same access checks, audit trail and errors as a <see cref="LocalCall"/>. Nothing is masked, because the
+/// application may read every value.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The caller may cancel while the call ends. The source holds no timer by then.")]
 internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions options)
@@ -55,11 +56,14 @@ internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions
         using var byNode = invoker.Node.Stopping.UnsafeRegister(CancelCall, this);
         var isCallerDeadlineFirst = StartTimer(waitMs);
         var status = StatusCode.OK;
+        var caller = invoker.Node.ApplicationGate?.AuthorizeApplication(ApiMethods.RuleAt(route));
         try
         {
             if (Size > LocalCall.SmallBytes) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            if (caller is not null) invoker.Node.Recorder.Begin(caller);
+            if (caller?.Denied is { } denial) throw denial.ToException();
             var trace = (options.Headers?.GetValue(TraceHeaders.ParentName) ?? "", options.Headers?.GetValue(TraceHeaders.StateName) ?? "");
-            var context = new DirectContext(trace, _cancellation.Token) { UsesSettingNames = invoker.IsInApplication };
+            var context = new DirectContext(trace, _cancellation.Token) { Caller = caller, UsesSettingNames = invoker.IsInApplication };
             var response = await serve(request, context).ConfigureAwait(false);
             // A submission that waits for the workflow to finish returns a response even if that wait was interrupted.
             return FindInterruptionError(isCallerDeadlineFirst) is { } interruption ? throw interruption : response;
@@ -73,6 +77,9 @@ internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions
         finally
         {
             _cancellation.CancelAfter(Timeout.Infinite);
+            // As for a remote caller, a deadline that passes counts as the caller's cancellation.
+            var wasAbandoned = status == StatusCode.DeadlineExceeded && FindInterruptionError(isCallerDeadlineFirst) is not null;
+            if (caller is not null) invoker.Node.Recorder.End(caller, wasAbandoned ? StatusCode.Cancelled : status);
             invoker.OnCallFinished?.Invoke(route, status.ToString());
         }
     }

@@ -76,7 +76,7 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
         http.Connection.RemoteIpAddress = remoteAddress;
         RpcException? failure = null;
         var serving = Visitor is null
-            ? node.ApplicationGate!.InvokeAsApplicationAsync(http, api.Rule, ServeAsync)
+            ? node.Recorder.ServeAsync(node.ApplicationGate!.AuthorizeApplication(api.Rule, http), ServeAsync)
             : node.Recorder.ServeOnBehalfOfAsync(Visitor, http, api.Rule, ServeAsync);
         await serving.ConfigureAwait(false);
         return failure ?? http.Features.Get<ApiCall>()?.Denied?.ToException();

@@ -44,15 +44,15 @@ internal sealed class AccessGate(
     }
 
     /// <summary>
-    /// Serves an in-process call from the application's own client, which is treated as a call with the application's token.
+    /// Authorizes an in-process call from the application's own client, which is treated as a call with the application's token.
     /// </summary>
-    public Task InvokeAsApplicationAsync(HttpContext http, MethodRule rule, RequestDelegate next)
+    public ApiCall AuthorizeApplication(MethodRule rule, HttpContext? http = null)
     {
         var call = new ApiCall(http, rule) { SkipsAudit = !options.AuditsApplication };
-        Callers.AuthenticateToken(call, security.ApplicationToken);
+        Callers.AuthenticateApplication(call, security.ApplicationIdentity);
         if (options.Tls == TlsMode.On) call.Denied = CallerAuthenticator.Authorize(call);
         else call.Grants = Grants.All;
-        return recorder.ServeAsync(call, next);
+        return call;
     }
 
     /// <summary>

@@ -1,6 +1,7 @@
 using System.Net;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Swim.Client.Security;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -13,19 +14,26 @@ namespace Swim.Node.Security.Access;
 /// The security context of one call: who the caller is, what it may do, and what the call acts on. The method is authorized before the body
 /// is read. Services then use this class to authorize the namespaces, tools and pools that the request names.
 /// </summary>
-internal sealed class ApiCall(HttpContext http, MethodRule rule)
+/// <param name="http">The request, or null for a direct call, which is a call from this process or an entry of a batch.</param>
+/// <param name="rule">The access requirements of the method.</param>
+internal sealed class ApiCall(HttpContext? http, MethodRule rule)
 {
-    public HttpContext Http => http;
+    private static readonly string LoopbackAddress = FormatAddress(IPAddress.Loopback);
+
+    public HttpContext Http => http ?? throw new InvalidOperationException("A direct call has no HTTP request.");
 
     public MethodRule Rule => rule;
+
+    /// <summary>The ID that both lines of the call in the audit trail share.</summary>
+    public string Id => field ??= http?.TraceIdentifier ?? new HttpRequestIdentifierFeature().TraceIdentifier;
 
     /// <summary>
     /// The caller's address. It is read once, because the calls of one dashboard page or batch run concurrently, and <see cref="Http"/>
     /// isn't thread-safe.
     /// </summary>
-    public IPAddress? RemoteAddress { get; } = http.Connection.RemoteIpAddress;
+    public IPAddress? RemoteAddress { get; private init; } = http is null ? IPAddress.Loopback : http.Connection.RemoteIpAddress;
 
-    public string Address { get; } = FormatAddress(http.Connection.RemoteIpAddress);
+    public string Address { get; private init; } = http is null ? LoopbackAddress : FormatAddress(http.Connection.RemoteIpAddress);
 
     /// <summary>The caller's token, if its signature is valid. It may have expired or been revoked.</summary>
     public ClusterToken? Token { get; set; }
@@ -51,6 +59,9 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
 
     public bool IsAudited => rule.IsAudited && !SkipsAudit;
 
+    /// <summary>True once the audit trail has the call's first line.</summary>
+    public bool HasAuditBegun { get; set; }
+
     /// <summary>The pools that this caller can't submit work for, whatever its grants are.</summary>
     public ReservedPools? Reserved { get; init; }
 
@@ -72,10 +83,31 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
     /// Returns the security context of a call. It is null for a caller that has full access and no identity, as on the port of a node
     /// without TLS.
     /// </summary>
-    public static ApiCall? Of(ServerCallContext context) => HttpCall.FeatureOf<ApiCall>(context);
+    public static ApiCall? Of(ServerCallContext context) =>
+        context is DirectContext direct ? (ApiCall?)direct.Caller : HttpCall.FeatureOf<ApiCall>(context);
 
     public static string FormatAddress(IPAddress? address) =>
         $"{(address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)}";
+
+    /// <summary>Authorizes a call that a dashboard page or a batch makes, with the permissions of this request.</summary>
+    public ApiCall CreatePart(MethodRule partRule, HttpContext? partHttp = null)
+    {
+        var part = new ApiCall(partHttp, partRule)
+        {
+            RemoteAddress = RemoteAddress,
+            Address = Address,
+            Token = Token,
+            Name = Name,
+            ForwardedName = ForwardedName,
+            Grants = Grants,
+            IsUserOfApplication = IsUserOfApplication,
+            Reserved = Reserved,
+            SkipsAudit = SkipsAudit,
+        };
+        part.Denied = part.CheckMethod();
+        if (part.Denied is not null) part.Describe(Namespace, Subject);
+        return part;
+    }
 
     /// <summary>Records the workflow for the audit trail, and returns the caller's identity to store with that workflow.</summary>
     public Principal ActOn(WorkflowId workflow) => ActOn(workflow.ToString());

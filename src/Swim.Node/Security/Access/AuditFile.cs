@@ -1,4 +1,3 @@
-using System.Text;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Observability;
@@ -7,16 +6,21 @@ using Swim.Node.Platform;
 namespace Swim.Node.Security.Access;
 
 /// <summary>
-/// Appends lines to the audit trail's file, and rotates it through 16 files of a limited size. The file is reopened for each line, so
-/// external tools can move it away.
+/// Appends lines to the audit trail's file, and rotates it through 16 files of a limited size. External tools can move the file away or
+/// truncate it: it is reopened unless the file at its path has the length that the previous line left.
 /// </summary>
-internal sealed class AuditFile(string path, SecurityLog log, long bytesMax = 64 << 20)
+internal sealed class AuditFile(string path, SecurityLog log, long bytesMax = 64 << 20) : IDisposable
 {
     private readonly Lock _lock = new();
+    private readonly FileInfo _info = new(path);
+    private FileStream? _file;
     private bool _mayBeTorn;
 
-    /// <summary>Appends a line. Returns true once the operating system has accepted it.</summary>
-    public bool TryAppend(string line)
+    // Windows doesn't let other programs move an open file.
+    private bool _staysOpen = !OperatingSystem.IsWindows();
+
+    /// <summary>Appends a line of UTF-8. Returns true once the operating system has accepted it.</summary>
+    public bool TryAppend(ReadOnlySpan<byte> line)
     {
         try
         {
@@ -30,15 +34,41 @@ internal sealed class AuditFile(string path, SecurityLog log, long bytesMax = 64
         }
     }
 
-    private void Append(string line)
+    /// <summary>Closes the file. A call that ends later still gets its line.</summary>
+    public void Dispose()
     {
-        if (new FileInfo(path) is { Exists: true } existing && existing.Length >= bytesMax) Rotate();
-        using var file = PrivateFile.Open(path, FileMode.Append);
-        // After a failed write, as on a full disk, the file may end with a partial line.
-        var bytes = Encoding.UTF8.GetBytes(_mayBeTorn ? $"\n{line}\n" : $"{line}\n");
-        _mayBeTorn = true;
-        file.Write(bytes);
-        _mayBeTorn = false;
+        lock (_lock)
+        {
+            _staysOpen = false;
+            Close();
+        }
+    }
+
+    private void Append(ReadOnlySpan<byte> line)
+    {
+        _info.Refresh();
+        var length = _info.Exists ? _info.Length : -1;
+        if (length != _file?.Position || length >= bytesMax) Close();
+        if (length >= bytesMax) Rotate();
+        _file ??= PrivateFile.Open(path, FileMode.Append);
+        try
+        {
+            // After a failed write, as on a full disk, the file may end with a partial line.
+            byte[] bytes = _mayBeTorn ? [(byte)'\n', .. line, (byte)'\n'] : [.. line, (byte)'\n'];
+            _mayBeTorn = true;
+            _file.Write(bytes);
+            _mayBeTorn = false;
+        }
+        finally
+        {
+            if (_mayBeTorn || !_staysOpen || !_file.CanSeek) Close();
+        }
+    }
+
+    private void Close()
+    {
+        _file?.Dispose();
+        _file = null;
     }
 
     private void Rotate()

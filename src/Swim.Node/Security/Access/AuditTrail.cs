@@ -17,6 +17,7 @@ internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock
     private static readonly JsonSerializerOptions Json = new() { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
     private static readonly TimeSpan RejectionWindow = TimeSpan.FromSeconds(1);
     private readonly Dictionary<string, int> _rejectionsByAddress = [];
+    private readonly string _node = $"{self}";
 
     // Ends the current window. It runs only while there are rejections to count.
     private Timer? _window;
@@ -27,12 +28,19 @@ internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock
     public bool TryBegin(ApiCall call) => Write(call, "BEGUN");
 
     /// <summary>Records the result of a call, before its response is sent.</summary>
-    public void End(ApiCall call, bool hasBegun)
+    public void End(ApiCall call)
     {
-        if (hasBegun) Write(call, call.Denied?.Code ?? ResultOf(call.Http));
+        if (call.HasAuditBegun) Write(call, call.Denied?.Code ?? ResultOf(call.Http));
         else if (call.Denied is { } denial) RecordRejection(call, denial);
         else if (call.Http.Features.Get<HttpRefusal>() is { Status: StatusCodes.Status403Forbidden } rejection)
             RecordRejection(call, Denial.Forbidden(rejection.Message));
+    }
+
+    /// <summary>Records the result of a direct call, before it returns.</summary>
+    public void End(ApiCall call, StatusCode status)
+    {
+        if (call.HasAuditBegun) Write(call, call.Denied?.Code ?? (status == StatusCode.OK ? "OK" : EnumName.Of(status)));
+        else if (call.Denied is { } denial) RecordRejection(call, denial);
     }
 
     /// <summary>Records a rejected call. If its address has had too many rejections in this second, the call is only counted.</summary>
@@ -41,7 +49,11 @@ internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock
         if (TryCountRejection(call.Address)) Write(call, denial.Code);
     }
 
-    public void Dispose() => Flush();
+    public void Dispose()
+    {
+        Flush();
+        file.Dispose();
+    }
 
     // Writes the number of rejections that got no line of their own, and resets the counts.
     private void Flush()
@@ -51,7 +63,11 @@ internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock
             _window?.Dispose();
             _window = null;
             foreach (var (address, count) in _rejectionsByAddress.Where(static entry => entry.Value > RejectionsPerSecondMax))
-                Append(new { time = clock.GetUtcNow(), node = $"{self}", address, result = "MORE_REFUSED", count = count - RejectionsPerSecondMax });
+            {
+                var omitted = count - RejectionsPerSecondMax;
+                Append(new { time = clock.GetUtcNow(), node = _node, address, result = "MORE_REFUSED", count = omitted });
+            }
+
             _rejectionsByAddress.Clear();
         }
     }
@@ -74,8 +90,8 @@ internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock
     private bool Write(ApiCall call, string result) => Append(new
     {
         time = clock.GetUtcNow(),
-        node = $"{self}",
-        call = call.Http.TraceIdentifier,
+        node = _node,
+        call = call.Id,
         name = call.Name,
         token_id = call.Token?.IdText,
         address = call.Address,
@@ -87,5 +103,5 @@ internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock
         result,
     });
 
-    private bool Append<T>(T line) => file.TryAppend(JsonSerializer.Serialize(line, Json));
+    private bool Append<T>(T line) => file.TryAppend(JsonSerializer.SerializeToUtf8Bytes(line, Json));
 }

@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Swim.Core.Primitives;
@@ -24,39 +25,40 @@ internal sealed class CallRecorder(Counters counters, AuditTrail? audit) : IDisp
     public async Task ServeAsync(ApiCall call, RequestDelegate next)
     {
         call.Http.Features.Set(call);
-        if (call is { Denied: null, IsAudited: true } && audit?.TryBegin(call) == false) call.Denied = Denial.AuditFailed;
-        var (isAuditStarted, hasEnded) = (call is { Denied: null, IsAudited: true }, false);
-        call.Http.Response.OnStarting(End);
+        Begin(call);
+        var hasEnded = false;
+        call.Http.Response.OnStarting(EndOnce);
         await (call.Denied is { } denial ? RejectAsync(call, denial) : next(call.Http)).ConfigureAwait(false);
         // If the caller has disconnected, the response never starts, so the callback above doesn't run.
-        await End().ConfigureAwait(false);
+        await EndOnce().ConfigureAwait(false);
 
-        Task End()
+        Task EndOnce()
         {
             if (Interlocked.Exchange(ref hasEnded, true)) return Task.CompletedTask;
             if (call.Denied is { } denied) Count(denied);
-            audit?.End(call, isAuditStarted);
+            audit?.End(call);
             return Task.CompletedTask;
         }
     }
 
-    /// <summary>Serves a call that a dashboard page or a batch makes, with the permissions of the request for that page or batch.</summary>
-    public Task ServeOnBehalfOfAsync(ApiCall caller, HttpContext http, MethodRule rule, RequestDelegate next)
+    /// <summary>Records the start of a call. Afterward, the call may be served unless it has been denied.</summary>
+    public void Begin(ApiCall call)
     {
-        var call = new ApiCall(http, rule)
-        {
-            Token = caller.Token,
-            Name = caller.Name,
-            ForwardedName = caller.ForwardedName,
-            Grants = caller.Grants,
-            IsUserOfApplication = caller.IsUserOfApplication,
-            Reserved = caller.Reserved,
-            SkipsAudit = caller.SkipsAudit,
-        };
-        call.Denied = call.CheckMethod();
-        if (call.Denied is not null) call.Describe(caller.Namespace, caller.Subject);
-        return ServeAsync(call, next);
+        if (call is not { Denied: null, IsAudited: true } || audit is null) return;
+        call.HasAuditBegun = audit.TryBegin(call);
+        if (!call.HasAuditBegun) call.Denied = Denial.AuditFailed;
     }
+
+    /// <summary>Records the result of a direct call, whether it was served or denied.</summary>
+    public void End(ApiCall call, StatusCode status)
+    {
+        if (call.Denied is { } denied) Count(denied);
+        audit?.End(call, status);
+    }
+
+    /// <summary>Serves a call that a dashboard page makes, with the permissions of the request for that page.</summary>
+    public Task ServeOnBehalfOfAsync(ApiCall caller, HttpContext http, MethodRule rule, RequestDelegate next) =>
+        ServeAsync(caller.CreatePart(rule, http), next);
 
     /// <summary>Counts and audits the denial of one part of a call that continues, such as a message of a stream.</summary>
     public void RecordDenial(ApiCall call, Denial denial)

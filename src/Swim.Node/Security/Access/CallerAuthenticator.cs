@@ -31,6 +31,14 @@ internal sealed class CallerAuthenticator(NodeOptions options, StateLoop state, 
         return call;
     }
 
+    /// <summary>Sets the identity of the application's own call. This node has signed the token, so its signature needs no check.</summary>
+    public void AuthenticateApplication(ApiCall call, ClusterToken token)
+    {
+        (call.Token, call.Name) = (token, token.Name);
+        call.AuthenticationFailure = call.Rule.Audience == Audience.Joiners ? Invalid("is not a join token.") : Validate(token);
+        call.Grants = call.AuthenticationFailure is null ? Grants.All : Grants.None;
+    }
+
     /// <summary>Sets the call's identity and grants from a token, or records why the token isn't valid.</summary>
     public void AuthenticateToken(ApiCall call, string text) =>
         Authenticate(call, text, call.Rule.Audience == Audience.Joiners ? ClusterToken.JoinPrefix : ClusterToken.UserPrefix);
