@@ -265,6 +265,7 @@ internal sealed class AttemptRunner(
         CancellationToken = stop,
         Json = _json,
         CheckpointJson = task.CheckpointJson,
+        AssignedJob = task.Job,
         Outbox = outbox,
     };
 

@@ -142,6 +142,8 @@ public sealed class TaskContext
 
     internal string CheckpointJson { get; set; } = "";
 
+    internal V1.AssignedJob? AssignedJob { get; init; }
+
     internal AttemptOutbox? Outbox { get; init; }
 
     /// <summary>Gets a value indicating whether this is a failure report, or was enqueued by one directly or indirectly.</summary>

@@ -40,10 +40,19 @@ internal sealed class SecureClient(IServiceProvider services)
     }
 
     /// <summary>Returns the workflow of an attempt, after checking that it can be trusted.</summary>
+    /// <param name="task">The attempt.</param>
+    /// <param name="mayUseAssignment">
+    /// True if the caller needs neither the latest state, nor earlier attempts and tasks. The workflow is then read only if the assignment
+    /// doesn't describe it.
+    /// </param>
     /// <exception cref="TaskFailedException">The workflow may not be the application's own.</exception>
-    public Workflow Verify(TaskContext task)
+    public Workflow Verify(TaskContext task, bool mayUseAssignment = false)
     {
-        var run = Client.GetAsync(task.WorkflowId, task.Namespace).Block();
+        // Getting the client checks that the cluster requires TLS, even if no call follows.
+        var client = Client;
+        var run = mayUseAssignment && task.AssignedJob is { } job
+            ? WorkflowOf(task, job)
+            : client.GetAsync(task.WorkflowId, task.Namespace).Block();
         return IsTrusted(run) && task.TaskId == Swim.Client.Jobs.JobDocument.TaskId ? run : throw UntrustedJobError();
     }
 
@@ -63,5 +72,18 @@ internal sealed class SecureClient(IServiceProvider services)
         "NOT_A_HANGFIRE_JOB", "This handler runs only jobs that were created through Hangfire's API, on a cluster with TLS.")
     {
         Retryable = false,
+    };
+
+    // An assignment describes only a top-level workflow, so this one has no parent.
+    private static Workflow WorkflowOf(TaskContext task, AssignedJob job) => new()
+    {
+        WorkflowId = task.WorkflowId,
+        State = WorkflowState.Running,
+        Activity = WorkflowActivity.Running,
+        SubmittedBy = job.SubmittedBy,
+        Key = job.Key,
+        CreatedUnixMs = job.CreatedUnixMs,
+        Labels = { job.Labels },
+        Tasks = { new V1.Task { Id = task.TaskId, Tool = task.HandlerName, Generation = job.Generation, Executor = job.Executor } },
     };
 }

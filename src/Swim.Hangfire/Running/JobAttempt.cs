@@ -117,9 +117,12 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
         if (state is not ProcessingState) return Finish(state);
         if (_active.HasWaited) _task.ReportProgress(0, ActiveAttempts.StartedMessage);
 
+        var hasCustomFilters = _storage.Filters.HasCustom(_job) || _storage.Pipeline.HasCustomStateChanger;
         var outcome = Perform();
-        // Filters must not see a deleted job succeed or fail. A snooze completes the cancellation.
-        if (IsDeletedInCluster()) throw _task.Snooze(default);
+        // Filters must not see a deleted job succeed or fail. A snooze completes the cancellation. If nothing outside this attempt
+        // would learn of a success, it is enough that the planner discards the outcome.
+        var isObserved = outcome is not SucceededState || hasCustomFilters || _connection.HasWritten || _job.HasPendingParameters;
+        if (isObserved && IsDeletedInCluster()) throw _task.Snooze(default);
         return Finish(Change(outcome));
     }
 

@@ -44,7 +44,8 @@ internal sealed class JobRunner(
         var server = workers.Take(Tools.QueueOf(task.HandlerName)!, () => ReportWaiting(task, active), task.CancellationToken);
         try
         {
-            var run = storage.Cluster.Verify(task);
+            // A job may have been deleted while it waited here, and a checkpoint may refer to an earlier attempt.
+            var run = storage.Cluster.Verify(task, mayUseAssignment: !active.HasWaited && task.CheckpointJson.Length == 0);
             if (startup.Holds(run.CreatedUnixMs))
             {
                 ReportWaiting(task, active);
@@ -53,6 +54,8 @@ internal sealed class JobRunner(
             }
 
             var job = StoredJson.ReadArguments<JobPayload>(arguments);
+            // A continuation needs the output of the task that waited for its parent.
+            if (job.Parent is not null && run.Tasks.Count == 1) run = storage.Cluster.Verify(task);
             if (run.Key != JobIds.KeyOf(job.Id)) throw SecureClient.UntrustedJobError();
             // The cancellation of a job that has just been deleted may not have reached this process yet.
             if (run.State is V1.WorkflowState.Cancelling or V1.WorkflowState.Cancelled) throw task.Snooze(OutageDelay);

@@ -24,6 +24,9 @@ internal sealed class JobPipeline(IServiceProvider services)
     public IBackgroundJobStateChanger StateChanger =>
         field ??= services.GetService<IBackgroundJobStateChanger>() ?? new BackgroundJobStateChanger(Filters);
 
+    /// <summary>Gets whether the application has replaced the state changer, and so sees each state as a filter would.</summary>
+    public bool HasCustomStateChanger => StateChanger.GetType() != typeof(BackgroundJobStateChanger);
+
     /// <summary>Gets a state changer that runs no election filters.</summary>
     public IBackgroundJobStateChanger Applier => field ??= new BackgroundJobStateChanger(new ApplyFilterProvider(Filters));
 

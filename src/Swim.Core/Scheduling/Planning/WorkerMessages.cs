@@ -30,6 +30,9 @@ internal sealed record WorkerTerms(long Group, string Capabilities, string Names
     /// <summary>True if the task is a job with those defaults, and a schedule has started it.</summary>
     internal bool IsRecurringJob { get; init; }
 
+    /// <summary>The facts about the job that its handler checks, or null if it needs none or the planner is too old.</summary>
+    internal AssignedJob? Job { get; init; }
+
     /// <summary>Returns the value of <see cref="IsRecurringJob"/> for a task.</summary>
     internal static bool IsRecurring(WorkflowCells cells, TaskDefinition task) =>
         task is { Scheduling.UsesHandlerSettings: true, Id: JobConventions.TaskId } && Timetables.IsRunKey(cells.Submission!.Key);

@@ -55,6 +55,7 @@ internal static class DispatchBuilder
             MaxAttempts = task.Retry.MaxAttempts,
             HasJobDefaults = task.Scheduling.UsesHandlerSettings,
             IsRecurringJob = WorkerTerms.IsRecurring(cells, task),
+            Job = AssignedJob.Of(cells, task, slot.Executor),
         };
     }
 

@@ -95,6 +95,11 @@ internal static class DispatchCodec
                 static (ref to, dispatch) => to.Write(dispatch.ForWorker!.IsRecurringJob),
                 static (ref from, dispatch) =>
                     dispatch with { ForWorker = dispatch.ForWorker! with { IsRecurringJob = from.ReadBoolean() } })
+            .Then(
+                static dispatch => dispatch.ForWorker!.Job is not null,
+                static (ref to, dispatch) => AssignedJob.Form.Write(ref to, dispatch.ForWorker!.Job),
+                static (ref from, dispatch) =>
+                    dispatch with { ForWorker = dispatch.ForWorker! with { Job = from.ReadOptional(AssignedJob.Form.Read) } })
             .OnlyIf(static dispatch => dispatch.ForWorker is not null));
 
         table.Add(MessageType.Dispatch, new WireForm<Dispatch>(8, Write, static (ref from) => Read(ref from, minTimeoutTicks: 1))
