@@ -28,6 +28,9 @@ internal sealed class HeldWorkMonitor(TurnContext turn, CellStore store, HeldDec
         ? new(_decisions.Decisions, _decisions.Report is { } report ? $"{minority} {report}" : minority) { Minority = minority }
         : _decisions;
 
+    /// <summary>True if <see cref="IsStuck"/> may return true for any workflow.</summary>
+    public bool HasStuck => _stuck is not null;
+
     /// <summary>Returns true if the last scan found a decision of the workflow, or of one of its children or compensations.</summary>
     public bool IsStuck(WorkflowId workflow) => _stuck?.Contains(workflow) == true;
 

@@ -10,7 +10,7 @@ namespace Swim.Core.Api;
 /// activity and concern, groups failures and waiting tasks, and builds a time series. A slot here is one interval of that series, and the
 /// last slot contains the current time.
 /// </summary>
-internal sealed class OverviewTally(long nowMs)
+internal sealed class OverviewTally(long nowMs, LabelQuery? labels)
 {
     // Error codes and tools come from users, so their number is limited. Further ones are included in the totals, but get no row.
     private const int DistinctMax = 10 * ListedMax;
@@ -27,6 +27,37 @@ internal sealed class OverviewTally(long nowMs)
     private readonly Dictionary<(string Tool, string Code), (int Count, RunFailure Latest, long EndedMs)> _failures = [];
     private readonly Dictionary<string, (int Waiting, int Unserved)> _tools = [];
     private readonly HashSet<string> _namespaces = [];
+
+    /// <summary>The counts by label, if those were requested instead of the overview.</summary>
+    public LabelTally? Labels { get; } = labels is null ? null : new(nowMs, labels);
+
+    /// <summary>Creates a tally for some of the workflows, which can be added to this one, and to those of later requests.</summary>
+    public OverviewTally CreateEmpty() => new(nowMs, labels);
+
+    /// <summary>Adds a tally of finished workflows, or of counts by label. It may have been created in an earlier slot.</summary>
+    public void Add(OverviewTally other)
+    {
+        if (Labels is not null)
+        {
+            Labels.Add(other.Labels!);
+            return;
+        }
+
+        for (var from = 0; from < SlotCount; from++)
+        {
+            // The changes before the first slot still affect its running totals.
+            var to = (int)Math.Clamp(from + other._lastSlot - _lastSlot, -1, SlotCount - 1);
+            _openDeltas[Math.Max(0, to)] += other._openDeltas[from];
+            _scheduledDeltas[Math.Max(0, to)] += other._scheduledDeltas[from];
+            if (to < 0) continue;
+            _succeeded[to] += other._succeeded[from];
+            _failed[to] += other._failed[from];
+        }
+
+        for (var bit = 0; bit < ConcernBits; bit++) _countByConcern[bit] += other._countByConcern[bit];
+        foreach (var (count, latest, endedMs) in other._failures.Values) AddFailure(latest, endedMs, count);
+        foreach (var name in other._namespaces) AddNamespace(name);
+    }
 
     public void Add(long createdMs, RunSummary run, RunFailure? failure, Concerns concerns, RunActivity activity = RunActivity.None)
     {
@@ -63,6 +94,7 @@ internal sealed class OverviewTally(long nowMs)
 
     public OverviewPart ToPart(int firstBucket)
     {
+        if (Labels is not null) return new OverviewPart(firstBucket, _lastSlot, [], [], [], [], []) { LabelCounts = Labels.ToCounts() };
         var (slots, open) = (new SlotTally[SlotCount], 0);
         var scheduled = 0;
         for (var at = 0; at < SlotCount; at++)
@@ -102,11 +134,12 @@ internal sealed class OverviewTally(long nowMs)
         }
     }
 
-    private void AddFailure(RunFailure failure, long endedMs)
+    private void AddFailure(RunFailure failure, long endedMs, int count = 1)
     {
         var key = (failure.Tool, failure.Code);
         if (!_failures.TryGetValue(key, out var group) && _failures.Count >= DistinctMax) return;
-        _failures[key] = WouldShow(failure, endedMs) ? (group.Count + 1, failure, endedMs) : group with { Count = group.Count + 1 };
+        count += group.Count;
+        _failures[key] = WouldShow(failure, endedMs) ? (count, failure, endedMs) : group with { Count = count };
     }
 
     // Returns -1 for a time before the first slot. A future time, which another node's clock can produce, maps to the last slot.

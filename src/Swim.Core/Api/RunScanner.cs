@@ -10,6 +10,17 @@ internal interface IRunScan
 {
     /// <summary>Processes the next run in list order. Returns false if the scan needs no more runs.</summary>
     bool Visit(ListPlace position, DerivedRun run);
+
+    /// <summary>
+    /// Processes several runs at once, starting at this position. Returns the position of the last one, and the work in visits. Returns
+    /// null if the run must be visited instead.
+    /// </summary>
+    (ListPlace Last, int Work)? TrySkip(ListPlace position) => null;
+
+    /// <summary>Is called at the end of each step. Runs may change before the next one.</summary>
+    void OnStepEnded()
+    {
+    }
 }
 
 /// <summary>
@@ -74,8 +85,22 @@ internal sealed class RunScanner(TurnContext turn, CellStore store, RunTable run
     private ListPlace? RunStep(IRunScan scan, ListPlace after)
     {
         var remaining = turn.IsDiskFull ? int.MaxValue : turn.Settings.WorkflowsPerStep * RunsPerStepFactor;
+        ListPlace? reached = after;
+        while (remaining > 0 && reached is { } start) reached = VisitUntilSkip(scan, start, ref remaining);
+        scan.OnStepEnded();
+        return reached;
+    }
+
+    private ListPlace? VisitUntilSkip(IRunScan scan, ListPlace after, ref int remaining)
+    {
         foreach (var (position, run) in runs.After(after))
         {
+            if (scan.TrySkip(position) is var (last, work))
+            {
+                remaining -= work;
+                return last;
+            }
+
             if (!scan.Visit(position, run)) break;
             if (--remaining == 0) return position;
         }

@@ -105,15 +105,18 @@ internal sealed class WorkflowLister(
         };
     }
 
-    // While a new outcome isn't shown yet, the last attempt still appears to be running.
-    private DueActivity ActivityOf(WorkflowCells cells, RunSummary run)
+    /// <summary>Returns the activity that lists show. While a new outcome isn't shown yet, the last attempt appears to run.</summary>
+    public DueActivity ActivityOf(WorkflowCells cells, RunSummary run)
     {
         if (!run.Outcome.IsTerminal()) return TreeActivity.Of(cells, turn.Now.WallMs).Due;
         return VisibleStateOf(cells, run).IsTerminal() ? default : DueActivity.Running;
     }
 
-    // A new outcome is shown under the same rule as in a get: once it is as durable as the submission requested, or after `AckTimeout`.
-    private WorkflowState VisibleStateOf(WorkflowCells cells, RunSummary run)
+    /// <summary>
+    /// Returns the state that lists show. As in a get, a new outcome is shown once it is as durable as the submission requested, or after
+    /// <c>AckTimeout</c>.
+    /// </summary>
+    public WorkflowState VisibleStateOf(WorkflowCells cells, RunSummary run)
     {
         if (!run.Outcome.IsTerminal() || turn.Now.WallMs - run.FinishedMs >= turn.Settings.AckTimeout.TotalMilliseconds) return run.Outcome;
         if (acks.LacksOnlyDownOwners(cells.Bucket, cells.LastWrites)) return run.Outcome;

@@ -9,6 +9,9 @@ namespace Swim.Core.Contract;
 internal sealed record OverviewCommand(string Namespace, BucketSet Buckets)
     : PageCommand(Namespace, ListPlace.Start, ListCommand.LimitMax, Buckets)
 {
+    /// <summary>Requests counts by label instead of the statistics. An owner that is too old ignores it.</summary>
+    internal LabelQuery? Labels { get; init; }
+
     internal override (string Namespace, WorkflowId Id) Subject => (Namespace, default);
 
     internal override PageReply PageOf(IEnumerable<ListEntry> entries, bool hasMore, BucketSet missing) =>
@@ -53,6 +56,42 @@ internal sealed record OverviewPart(
 
     /// <summary>The number of unfinished workflows, indexed by <see cref="RunActivity"/>.</summary>
     internal IReadOnlyList<int> Activities { get; init; } = [];
+
+    /// <summary>The counts by label. Null if they weren't requested, if there are too many groups, or if the owner is too old.</summary>
+    internal IReadOnlyList<LabelCount>? LabelCounts { get; init; }
+}
+
+/// <summary>Asks for the counts of the workflows that have a label.</summary>
+/// <param name="Label">The label's name.</param>
+/// <param name="FlagLabel">The name of a second label, for <see cref="LabelGroup.IsAtStartWithFlag"/>, or an empty string.</param>
+internal sealed record LabelQuery(string Label, string FlagLabel);
+
+/// <summary>What the workflows that are counted together have in common.</summary>
+/// <param name="State">Their state.</param>
+/// <param name="Activity">Their activity.</param>
+/// <param name="Value">The value of the label. It is empty for finished workflows.</param>
+internal readonly record struct LabelGroup(WorkflowState State, RunActivity Activity, string Value)
+{
+    public bool IsPaused { get; init; }
+
+    /// <summary>True if they have the query's second label, and none of their tasks has finished.</summary>
+    public bool IsAtStartWithFlag { get; init; }
+
+    /// <summary>The ID of a workflow with a running attempt, which is a group by itself. There are no more of those than slots.</summary>
+    public WorkflowId Running { get; init; }
+
+    /// <summary>
+    /// When the <see cref="Running"/> workflow was submitted, or the start of the hour in which the workflows finished, in Unix
+    /// milliseconds. It is 0 for other workflows, and for an hour that was over eight days ago.
+    /// </summary>
+    public long TimeMs { get; init; }
+}
+
+/// <summary>The number of workflows in a group.</summary>
+internal sealed record LabelCount(LabelGroup Group, int Count)
+{
+    /// <summary>The maximum number of groups in one owner's part.</summary>
+    public const int GroupsMax = 5_000;
 }
 
 /// <summary>Counts the workflows that succeeded or failed during a time interval, and those that were unfinished at its end.</summary>

@@ -20,6 +20,7 @@ internal sealed class CommandComponents
     private readonly DurabilityWaitTable _durabilityWaits;
     private readonly ParkedCommandTable _parked;
     private readonly HistoryLister _lister;
+    private readonly CountCacheTable _counts;
     private readonly ListHandler _lists;
     private readonly ContinuationCanceller _continuations;
     private readonly AbandonedHandlerTable _abandoned;
@@ -80,7 +81,9 @@ internal sealed class CommandComponents
         };
         var offers = components.Planner.Waiting.Offers;
         var memoryLister = new WorkflowLister(turn, store, replicator.Acks, offers, components.Agreement, HeldWork);
-        var overviews = new OverviewCache(turn, offers, components.Agreement, HeldWork);
+        _counts = new CountCacheTable(turn);
+        components.Runs.OnRunChanged = _counts.OnChanged;
+        var overviews = new OverviewCache(turn, store, _counts, memoryLister, offers, components.Agreement, HeldWork);
         Attention = new AttentionMonitor(turn, components.Runs, offers, components.Agreement, HeldWork);
         Scanner = new RunScanner(turn, store, components.Runs);
         _lister = new HistoryLister(turn, store, memoryLister, overviews, Scanner, replicator.Jobs, replicator.ArchiveLoader);
@@ -248,6 +251,7 @@ internal sealed class CommandComponents
         HeldWork.OnTick();
         MethodMonitor.OnTick();
         Attention.OnTick();
+        _counts.OnTick();
     }
 
     private Reply? OnKeyDecided(KeyWait wait, WorkflowCells proposal) => Submissions.OnKeyDecided(wait, proposal);

@@ -16,6 +16,9 @@ internal sealed class ClusterJobs(SecureClient cluster, TransactionOutbox outbox
 {
     private const int PageSize = 1_000, WorkflowIdLength = 32;
 
+    // Finished jobs are listed in the cluster's order, so a caller that shows the first of them needn't read the others.
+    private const int FirstPageSize = 50;
+
     private long _rowsListed;
 
     public ActiveAttempts Attempts { get; } = new();
@@ -78,9 +81,18 @@ internal sealed class ClusterJobs(SecureClient cluster, TransactionOutbox outbox
     /// <summary>Returns the job that a workflow represents, or null if it has been deleted or is another kind of workflow.</summary>
     public StoredJob? Read(string workflowId) => GetRun(workflowId) is { } run ? Read(run) : null;
 
+    /// <summary>Counts the workflows that have a label. Returns null if the cluster can't, as during an upgrade from 0.7.0.</summary>
+    public IList<LabelCount>? Count(string label)
+    {
+        var request = new GetOverviewRequest { CountLabel = label, FlagLabel = Tools.ParentLabel };
+        var overview = cluster.Client.Caller.CallAsync(
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).GetOverviewAsync(request, call), TimeSpan.Zero, default).Block();
+        return overview.Incomplete ? throw Incomplete("jobs") : overview.LabelCounts?.Groups;
+    }
+
     /// <summary>Lists the workflows that have the adapter's label, with the newest first.</summary>
     public IEnumerable<WorkflowSummary> List(string? queue, params WorkflowState[] states) =>
-        ListByLabel(Filter(Tools.QueueLabel, queue), states);
+        ListAll(new() { Labels = { Filter(Tools.QueueLabel, queue) }, States = { states }, PageSize = FirstPageSize });
 
     /// <summary>Lists the unfinished jobs that have one of these activities, with the newest first.</summary>
     public IEnumerable<WorkflowSummary> List(string? queue, IEnumerable<WorkflowActivity> activities) =>
@@ -107,14 +119,19 @@ internal sealed class ClusterJobs(SecureClient cluster, TransactionOutbox outbox
     public string StateOf(WorkflowSummary row)
     {
         var state = StoredJob.StateOf(row.State, row.Activity, isAwaiting: row.Labels.ContainsKey(Tools.ParentLabel) && row.TasksDone == 0);
-        if (state != ProcessingState.StateName) return state;
-        if (Attempts.Find(row.WorkflowId) is { } attempt) return Attempts.StateOf(attempt);
-        if (GetRun(row.WorkflowId) is not { } run) return state;
+        return state == ProcessingState.StateName ? StateOfRunning(row.WorkflowId) : state;
+    }
+
+    /// <summary>Returns the state of a job that the cluster has reported as running.</summary>
+    public string StateOfRunning(string workflowId)
+    {
+        if (Attempts.Find(workflowId) is { } attempt) return Attempts.StateOf(attempt);
+        if (GetRun(workflowId) is not { } run) return ProcessingState.StateName;
         return run.Activity == WorkflowActivity.Running ? Attempts.StateOf(run) : StoredJob.StateOf(run.State, run.Activity, false);
     }
 
     /// <summary>Lists the continuations that still wait for a job. Each is read only when the caller reaches it.</summary>
-    public IEnumerable<StoredJob> ContinuationsOf(string id) => ListByLabel($"{Tools.ParentLabel}={id}", WorkflowState.Running)
+    public IEnumerable<StoredJob> ContinuationsOf(string id) => ListOpen(new() { Labels = { $"{Tools.ParentLabel}={id}" } })
         .Select(row => Read(row.WorkflowId)).OfType<StoredJob>()
         .Where(child => child.StateName == AwaitingState.StateName && child.Payload.Parent!.Id == id);
 
@@ -123,22 +140,19 @@ internal sealed class ClusterJobs(SecureClient cluster, TransactionOutbox outbox
 
     private static string Filter(string label, string? value) => value is null ? label : $"{label}={value}";
 
-    private IEnumerable<WorkflowSummary> ListByLabel(string label, params WorkflowState[] states) =>
-        ListAll(new() { Labels = { label }, States = { states } });
-
     private IEnumerable<WorkflowSummary> ListOpen(ListWorkflowsRequest filter) =>
         ListAll(new(filter) { States = { WorkflowState.Running } });
 
     private IEnumerable<WorkflowSummary> ListAll(ListWorkflowsRequest filter)
     {
-        var request = new ListWorkflowsRequest(filter) { PageSize = PageSize };
+        var request = new ListWorkflowsRequest(filter) { PageSize = filter.PageSize > 0 ? filter.PageSize : PageSize };
         do
         {
             var page = cluster.Client.ListAsync(request).Block();
             if (page.Incomplete) throw Incomplete("jobs");
             Interlocked.Add(ref _rowsListed, page.Workflows.Count);
             foreach (var row in page.Workflows) yield return row;
-            request = new(request) { PageToken = page.NextPageToken };
+            request = new(request) { PageToken = page.NextPageToken, PageSize = Math.Min(PageSize, 4 * request.PageSize) };
         }
         while (request.PageToken.Length > 0);
     }

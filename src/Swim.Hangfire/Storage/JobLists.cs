@@ -12,14 +12,32 @@ internal sealed class JobLists(SwimStorage storage)
     /// <summary>Lists finished jobs with the newest first, and other jobs in the order in which they are due.</summary>
     public IEnumerable<JobRow> In(string state, string? queue = null)
     {
-        var rows = Correct(Candidates(state, queue), queue, withTimedOut: state is "Enqueued" or "Scheduled" or "Failed" or "Succeeded")
-            .Where(row => row.State == state);
+        var rows = Correct(Candidates(state, queue), queue, MayHaveTimedOut(state)).Where(row => row.State == state);
         return state is "Succeeded" or "Failed" or "Deleted" ? rows : rows.Reverse().OrderBy(static row => row.DueUnixMs);
     }
 
     public IEnumerable<JobRow> All() => Correct(Jobs.List(null), null, withTimedOut: true);
 
-    private static JobRow RowOf(StoredJob job)
+    /// <summary>Returns whether lock timeouts affect the jobs in a state. Null stands for all states.</summary>
+    public static bool MayHaveTimedOut(string? state) => state is null or "Enqueued" or "Scheduled" or "Failed" or "Succeeded";
+
+    /// <summary>Returns the unfinished jobs whose state comes from a lock timeout.</summary>
+    public List<StoredJob> TimedOut(string? queue)
+    {
+        // A list examines every job in a node's memory, and there are usually no such records.
+        if (Jobs.Count(Tools.TimedOutQueueLabel)?.All(static group => group.State != WorkflowState.Running) == true) return [];
+        return [.. Jobs.TimedOutRuns(queue).Distinct().Select(Jobs.Read).OfType<StoredJob>()
+            .Where(static job => job is { Timeout: not null, Run.State: WorkflowState.Running })];
+    }
+
+    /// <summary>Returns the job whose attempt the calling code belongs to, in the state that the attempt has applied.</summary>
+    public JobRow? Own(string? queue) =>
+        Jobs.Attempts.Current is { Job.Payload.Queue: var ownQueue, Run: { } run } own && (queue is null || queue == ownQueue)
+            ? new JobRow(own.WorkflowId, ownQueue, Jobs.Attempts.StateOf(own), run.DueUnixMs, 0, IsRetrying: false)
+            : null;
+
+    /// <summary>Returns the row of a job that has timed out.</summary>
+    public static JobRow RowOf(StoredJob job)
     {
         var retryAt = job.Timeout!.Outcome.RetryAt;
         var dueMs = retryAt is { } at ? new DateTimeOffset(at.Ticks, default).ToUnixTimeMilliseconds() : job.Run!.DueUnixMs;
@@ -43,11 +61,8 @@ internal sealed class JobLists(SwimStorage storage)
     // The cluster's rows don't show the states that the caller's own attempt has applied, or that a lock timeout has led to.
     private IEnumerable<JobRow> Correct(IEnumerable<WorkflowSummary> rows, string? queue, bool withTimedOut)
     {
-        var known = (withTimedOut ? Jobs.TimedOutRuns(queue) : []).Distinct().Select(Jobs.Read)
-            .Where(static job => job is { Timeout: not null, Run.State: WorkflowState.Running })
-            .ToDictionary(static job => job!.Run!.WorkflowId, static job => RowOf(job!));
-        if (Jobs.Attempts.Current is { Job.Payload.Queue: var ownQueue, Run: { } run } own && (queue is null || queue == ownQueue))
-            known[own.WorkflowId] = new JobRow(own.WorkflowId, ownQueue, Jobs.Attempts.StateOf(own), run.DueUnixMs, 0, IsRetrying: false);
+        var known = (withTimedOut ? TimedOut(queue) : []).ToDictionary(static job => job.Run!.WorkflowId, RowOf);
+        if (Own(queue) is { } own) known[own.WorkflowId] = own;
 
         return known.Values.Concat(rows.Where(row => !known.ContainsKey(row.WorkflowId)).Select(row => new JobRow(
             row.WorkflowId, row.Labels.GetValueOrDefault(Tools.QueueLabel, ""), Jobs.StateOf(row), row.DueUnixMs, row.FinishedUnixMs,

@@ -161,7 +161,9 @@ internal sealed class SwimConnection(SwimStorage storage) : ForwardingConnection
         _ => base.GetAllItemsFromSet(key),
     };
 
-    public override long GetSetCount(string key) => OwnKeys.IsSet(key) ? GetAllItemsFromSet(key).Count : base.GetSetCount(key);
+    public override long GetSetCount(string key) => key == RetrySet ? new SwimMonitor(Storage).CountRetrying()
+        : OwnKeys.IsSet(key) ? GetAllItemsFromSet(key).Count
+        : base.GetSetCount(key);
 
     public override bool GetSetContains(string key, string value) =>
         OwnKeys.IsSet(key) ? GetAllItemsFromSet(key).Contains(value) : base.GetSetContains(key, value);

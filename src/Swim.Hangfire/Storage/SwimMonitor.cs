@@ -7,7 +7,7 @@ using Swim.Hangfire.Jobs;
 
 namespace Swim.Hangfire.Storage;
 
-/// <summary>Serves Hangfire's monitoring API from the cluster's lists. Counts page through a list, so they grow with it.</summary>
+/// <summary>Serves Hangfire's monitoring API from the cluster's lists and totals.</summary>
 internal sealed class SwimMonitor(SwimStorage storage) : JobStorageMonitor
 {
     private const int TopJobs = 5;
@@ -56,11 +56,13 @@ internal sealed class SwimMonitor(SwimStorage storage) : JobStorageMonitor
 
     public override StatisticsDto GetStatistics()
     {
-        var counts = new JobLists(storage).All().CountBy(static row => (row.State, row.IsRetrying)).ToList();
+        var (counts, servers) = (new JobCounts(storage).In(state: null), Servers());
+        var queues = counts.Where(static count => count.State == EnqueuedState.StateName).GroupBy(static count => count.Queue)
+            .Where(static queue => Sum(queue) > 0).Select(static queue => queue.Key);
         return new StatisticsDto
         {
-            Servers = Servers().Count,
-            Queues = Queues().Count,
+            Servers = servers.Count,
+            Queues = queues.Union(servers.SelectMany(static server => server.Queues)).Count(),
             Recurring = storage.Recurring.ListIds().Count,
             Enqueued = Count(EnqueuedState.StateName),
             Scheduled = Count(ScheduledState.StateName),
@@ -69,11 +71,13 @@ internal sealed class SwimMonitor(SwimStorage storage) : JobStorageMonitor
             Succeeded = Count(SucceededState.StateName),
             Failed = Count(FailedState.StateName),
             Deleted = Count(DeletedState.StateName),
-            Retries = counts.Where(static count => count.Key.IsRetrying).Sum(static count => count.Value),
+            Retries = Sum(counts.Where(static count => count.IsRetrying)),
         };
 
-        long Count(string state) => counts.Where(count => count.Key.State == state).Sum(static count => count.Value);
+        long Count(string state) => Sum(counts.Where(count => count.State == state));
     }
+
+    public long CountRetrying() => Sum(new JobCounts(storage).In(ScheduledState.StateName).Where(static count => count.IsRetrying));
 
     public IEnumerable<string> RetryingIds() => Rows(ScheduledState.StateName)
         .Where(static row => row.IsRetrying)
@@ -154,21 +158,21 @@ internal sealed class SwimMonitor(SwimStorage storage) : JobStorageMonitor
             DeletedAt = row.Time("DeletedAt"),
         });
 
-    public override long EnqueuedCount(string queue) => Rows(EnqueuedState.StateName, queue).LongCount();
+    public override long EnqueuedCount(string queue) => CountIn(EnqueuedState.StateName, queue);
 
     public override long FetchedCount(string queue) => 0;
 
-    public override long ScheduledCount() => Rows(ScheduledState.StateName).LongCount();
+    public override long ScheduledCount() => CountIn(ScheduledState.StateName);
 
-    public override long AwaitingCount() => Rows(AwaitingState.StateName).LongCount();
+    public override long AwaitingCount() => CountIn(AwaitingState.StateName);
 
-    public override long ProcessingCount() => Rows(ProcessingState.StateName).LongCount();
+    public override long ProcessingCount() => CountIn(ProcessingState.StateName);
 
-    public override long SucceededListCount() => Rows(SucceededState.StateName).LongCount();
+    public override long SucceededListCount() => CountIn(SucceededState.StateName);
 
-    public override long FailedCount() => Rows(FailedState.StateName).LongCount();
+    public override long FailedCount() => CountIn(FailedState.StateName);
 
-    public override long DeletedListCount() => Rows(DeletedState.StateName).LongCount();
+    public override long DeletedListCount() => CountIn(DeletedState.StateName);
 
     public override IDictionary<DateTime, long> SucceededByDatesCount() => ByDay(SucceededState.StateName);
 
@@ -191,6 +195,11 @@ internal sealed class SwimMonitor(SwimStorage storage) : JobStorageMonitor
         State = row.State.Name,
         EnqueuedAt = row.Time("EnqueuedAt"),
     };
+
+    // Corrections are read a moment after the totals, so their sum could briefly be negative.
+    private static long Sum(IEnumerable<JobCount> counts) => Math.Max(0, counts.Sum(static count => count.Jobs));
+
+    private long CountIn(string state, string? queue = null) => Sum(new JobCounts(storage).In(state, queue));
 
     private IEnumerable<JobRow> Rows(string state, string? queue = null) => new JobLists(storage).In(state, queue);
 
@@ -239,8 +248,11 @@ internal sealed class SwimMonitor(SwimStorage storage) : JobStorageMonitor
     {
         var latest = StartOf(DateTime.UtcNow);
         var counts = Enumerable.Range(0, periods).ToDictionary(back => latest - (back * period), static _ => 0L);
-        foreach (var start in Rows(state).Select(row => StartOf(StoredJob.TimeOf(row.FinishedUnixMs))).Where(counts.ContainsKey))
-            counts[start]++;
+        foreach (var jobs in new JobCounts(storage).In(state).GroupBy(count => StartOf(StoredJob.TimeOf(count.FinishedUnixMs))))
+        {
+            if (counts.ContainsKey(jobs.Key)) counts[jobs.Key] = Sum(jobs);
+        }
+
         return counts;
 
         DateTime StartOf(DateTime time) => time.AddTicks(-(time.Ticks % period.Ticks));

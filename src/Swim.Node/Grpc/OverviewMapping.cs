@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Node.Calls;
 using Swim.Node.Serving;
@@ -42,8 +43,23 @@ internal static class OverviewMapping
         Block = ToProto(details.Block),
     };
 
+    public static OverviewCommand CommandOf(GetOverviewRequest request, string @namespace)
+    {
+        RequestText.Check("count_label", request.CountLabel);
+        RequestText.Check("flag_label", request.FlagLabel);
+        if (request is { CountLabel: "", FlagLabel: not "" }) throw ApiErrors.Invalid("flag_label needs count_label.");
+        return new(@namespace, BucketSet.All()) { Labels = request.CountLabel == "" ? null : new(request.CountLabel, request.FlagLabel) };
+    }
+
     public static GetOverviewResponse ToProto(Overview overview, long nowMs, Func<string, bool> mayRead)
     {
+        var isIncomplete = overview.HasMore || !overview.Missing.IsEmpty;
+        if (overview.Parts.Count > 0 && overview.Parts.All(static part => part.LabelCounts is not null))
+        {
+            var groups = overview.Parts.SelectMany(static part => part.LabelCounts!).Select(ToProto);
+            return new GetOverviewResponse { Incomplete = isIncomplete, LabelCounts = new() { Groups = { groups } } };
+        }
+
         var (parts, firstSlot) = (overview.Parts, (nowMs / SlotMs) - SlotCount + 1);
         var namespaces = parts.SelectMany(static part => part.Namespaces).Distinct().Where(mayRead).Order(StringComparer.Ordinal);
         return new GetOverviewResponse
@@ -53,13 +69,30 @@ internal static class OverviewMapping
             Slots = { Enumerable.Range(0, SlotCount).Select(index => SlotOf(parts, firstSlot + index)) },
             Tools = { ToolsOf(parts).OrderByDescending(static item => (item.Unserved, item.Waiting)).Take(ListedMax) },
             Namespaces = { namespaces.Take(ListedMax) },
-            Incomplete = overview.HasMore || !overview.Missing.IsEmpty,
+            Incomplete = isIncomplete,
             Activities = { parts.All(static part => part.Activities.Count > 0) ? ActivitiesOf(parts) : [] },
         };
     }
 
     /// <summary>Converts the API's concern number n to the core's flag, which is bit n - 1. Zero becomes no flag.</summary>
     private static Concerns BitOf(RunConcern concern) => (Concerns)((1 << (int)concern) >> 1);
+
+    private static V1.LabelCount ToProto(Core.Contract.LabelCount count)
+    {
+        var (group, isRunning) = (count.Group, count.Group.Activity == RunActivity.Running);
+        return new()
+        {
+            Workflows = count.Count,
+            State = (V1.WorkflowState)group.State,
+            Activity = ProtoMapping.ToProto(group.Activity),
+            Value = group.Value,
+            Paused = group.IsPaused,
+            AtStartWithFlag = group.IsAtStartWithFlag,
+            FinishedHourUnixMs = isRunning ? 0 : group.TimeMs,
+            WorkflowId = isRunning ? group.Running.ToString() : "",
+            CreatedUnixMs = isRunning ? group.TimeMs : 0,
+        };
+    }
 
     private static EventWait ToProto(AwaitedEvent wait) =>
         new() { Task = wait.Task, Event = wait.Name, Approval = wait.NeedsApproval, WorkflowId = $"{wait.Receiver}" };

@@ -17,7 +17,28 @@ internal static class PeerSamples
     /// <summary>At least one of every message.</summary>
     public static IEnumerable<PeerMessage> All() =>
         OfLevelZero().Concat(OfWorkers()).Concat(OfOperations()).Concat(OfLevelThree()).Concat(OfLevelFour()).Concat(OfLevelFive())
-            .Concat(OfLevelSix()).Concat(LimitHandoverSamples.All()).Concat(OfWithdrawal()).Concat(OfKeysAndAttempts());
+            .Concat(OfLevelSix()).Concat(LimitHandoverSamples.All()).Concat(OfWithdrawal()).Concat(OfKeysAndAttempts())
+            .Concat(OfAssignedJobsAndCounts());
+
+    /// <summary>The fields that the Hangfire adapter uses. Release 0.7.0 skips them.</summary>
+    private static IEnumerable<PeerMessage> OfAssignedJobsAndCounts()
+    {
+        var terms = new WorkerTerms(7, "", "default", "", default) { Job = new("ada", "hf/1", 9, ["q=a"], "node") };
+        var group = new LabelGroup(WorkflowState.Running, RunActivity.Running, "a")
+        {
+            IsPaused = true,
+            IsAtStartWithFlag = true,
+            Running = Workflow,
+            TimeMs = 9,
+        };
+        var part = new OverviewPart(7, 99, [], [], [], [], []) { LabelCounts = [new(group, 1)] };
+        return
+        [
+            new Dispatch(Attempt, 1, 2, 3, "p:t", new byte[] { 1 }, TimeSpan.FromSeconds(1)) { TaskName = "a", ForWorker = terms },
+            new Forward(1, new OverviewCommand("default", SomeBuckets()) { Labels = new("q", "p") }),
+            new ForwardAnswer(1, new Overview([part], false, SomeBuckets())),
+        ];
+    }
 
     /// <summary>The messages of an owner without room, which need language level 7.</summary>
     private static IEnumerable<PeerMessage> OfWithdrawal() =>

@@ -12,7 +12,7 @@ public sealed class ListCostTests
 
     [Fact]
     [Trait("Speed", "Long")]
-    public async Task Lists_and_counts_read_only_their_own_jobs_and_paging_reads_them_once()
+    public async Task Counts_read_no_jobs_and_lists_only_their_own_and_paging_reads_them_once()
     {
         // Without Serve, nothing lists jobs in the background.
         await using var host = await TestHost.Build(static services =>
@@ -26,7 +26,7 @@ public sealed class ListCostTests
         Assert.Equal((0, 0), Measure(() => host.Monitor.EnqueuedCount("default")));
         Assert.Equal((1, 1), Measure(() => host.Monitor.EnqueuedJobs("other", 0, 10).Count));
         Assert.Equal((0, 0), Measure(() => host.Monitor.ProcessingCount()));
-        Assert.Equal((1, 1), Measure(() => ((global::Hangfire.Storage.JobStorageMonitor)host.Monitor).AwaitingCount()));
+        Assert.Equal((1, 0), Measure(() => ((global::Hangfire.Storage.JobStorageMonitor)host.Monitor).AwaitingCount()));
         var paged = new List<string>();
         Assert.Equal((Count, Count), Measure(() =>
         {

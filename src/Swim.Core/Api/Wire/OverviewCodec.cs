@@ -43,6 +43,38 @@ internal static class OverviewCodec
         },
         static (ref from) => new(from.ReadText(), from.ReadIndex(), from.ReadIndex()));
 
+    private static readonly WireForm<LabelQuery> QueryForm = new(
+        2,
+        static (ref to, query) =>
+        {
+            to.Write(query.Label);
+            to.Write(query.FlagLabel);
+        },
+        static (ref from) => new(from.ReadText(), from.ReadText()));
+
+    private static readonly WireForm<LabelCount> LabelCountForm = new(
+        9,
+        static (ref to, count) =>
+        {
+            to.Write((byte)count.Group.State);
+            to.Write((byte)count.Group.Activity);
+            to.Write(count.Group.Value);
+            to.Write(count.Group.IsPaused);
+            to.Write(count.Group.IsAtStartWithFlag);
+            to.WriteIdFields(count.Group.Running);
+            to.Write(count.Group.TimeMs);
+            to.Write(count.Count);
+        },
+        static (ref from) => new(
+            new((WorkflowState)from.ReadByte(), (RunActivity)from.ReadByte(), from.ReadText())
+            {
+                IsPaused = from.ReadBoolean(),
+                IsAtStartWithFlag = from.ReadBoolean(),
+                Running = from.ReadIdFields(),
+                TimeMs = from.ReadInt64(),
+            },
+            from.ReadIndex()));
+
     private static readonly WireForm<OverviewPart> PartForm = new WireForm<OverviewPart>(
         7,
         static (ref to, part) =>
@@ -62,11 +94,22 @@ internal static class OverviewCodec
         .Then(
             static part => part.Activities.Count > 0,
             static (ref to, part) => to.WriteList(part.Activities, static (ref inner, count) => inner.Write(count)),
-            static (ref from, part) => part with { Activities = from.ReadList(static (ref inner) => inner.ReadIndex()) });
+            static (ref from, part) => part with { Activities = from.ReadList(static (ref inner) => inner.ReadIndex()) })
+        .Then(
+            static part => part.LabelCounts is not null,
+            static (ref to, part) => to.WriteOptional(part.LabelCounts, LabelCountForm.WriteList),
+            static (ref from, part) => part with
+            {
+                LabelCounts = from.ReadOptional(static (ref inner) => inner.ReadList(LabelCountForm.Read, LabelCount.GroupsMax)),
+            });
 
     public static WireForm<OverviewCommand> Command => CommandForm.Of<OverviewCommand>(
         1, static (ref to, command) => to.Write(command.Buckets.Bytes),
-        static (ref from, namespaceName, _) => new(namespaceName, from.ReadBuckets()));
+        static (ref from, namespaceName, _) => new(namespaceName, from.ReadBuckets()))
+        .Then(
+            static command => command.Labels is not null,
+            static (ref to, command) => QueryForm.Write(ref to, command.Labels),
+            static (ref from, command) => command with { Labels = from.ReadOptional(QueryForm.Read) });
 
     public static WireForm<Overview> Reply => new(
         3,

@@ -237,6 +237,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
             Of(root).OnCellOfChild();
         if (!MergeReports.StaysEmpty(_merges, cells, key)) _merges = null;
         _table?.MarkDirty(this);
+        _table?.OnRunChanged?.Invoke(this);
         if (key.Kind == CellKind.Definition) _table?.SetListPosition(this, cells.Created);
     }
 

@@ -56,6 +56,9 @@ internal sealed class RunTable
     /// <summary>The number of workflows in the table.</summary>
     public int Count { get; private set; }
 
+    /// <summary>Is called when a cell of a run changes, and when a run enters or leaves the table.</summary>
+    public Action<DerivedRun>? OnRunChanged { get; set; }
+
     /// <summary>The open runs of workflow methods, in ascending order. The set may be up to a second out of date.</summary>
     public PagedSet<WorkflowId> OpenMethods => _openMethods;
 
@@ -173,12 +176,14 @@ internal sealed class RunTable
         _byListOrder.Remove(EntryOf(run));
         run.Created = created;
         _byListOrder.Put(EntryOf(run));
+        OnRunChanged?.Invoke(run);
     }
 
     /// <summary>Removes a workflow that is no longer in memory.</summary>
     public void Remove(DerivedRun run, long freedBytes)
     {
         Count--;
+        OnRunChanged?.Invoke(run);
         _byListOrder.Remove(EntryOf(run));
         SetIndexFlags(run, RunIndexFlags.None);
         _removedBytes += freedBytes;

@@ -74,36 +74,56 @@ internal sealed class HistoryLister(
 
     public PageReply? Count(OverviewCommand overview, BucketSet served, BucketSet missing, Action<PageReply?> onCompleted)
     {
-        if (overviews.Find(overview.Namespace, served) is { } cached) return new Overview([cached], false, missing);
+        if (overviews.Find(overview, served) is { } cached) return new Overview([cached], false, missing);
         if (_queuedSearches.Count >= QueuedSearchesMax) return AllMissingPage(overview);
-        var scan = overviews.BeginScan(overview.Namespace, served);
+        var scan = overviews.BeginScan(overview, served);
         if (scans.TryCompleteNow(scan, ListPlace.Start)) return AddArchived(scan, SnapshotFiles());
         return TryQueue(served, onCompleted, BeginLongScan) ? null : AllMissingPage(overview);
 
         RunScanner.LongScan? BeginLongScan()
         {
             // Another dashboard may have requested the same overview while this request was queued.
-            if (overviews.Find(overview.Namespace, served) is { } cachedMeanwhile)
+            if (overviews.Find(overview, served) is { } cachedMeanwhile)
             {
                 onCompleted(new Overview([cachedMeanwhile], false, missing));
                 return null;
             }
 
-            var (count, files) = (overviews.BeginScan(overview.Namespace, served), SnapshotFiles());
+            var (count, files) = (overviews.BeginScan(overview, served), SnapshotFiles());
             return new(count, ListPlace.Start, isComplete => Finish(isComplete, served, onCompleted, () => AddArchived(count, files)));
         }
 
-        PageReply? AddArchived(OverviewCache.Scan count, List<FileSnapshot>? files)
+        // Only the files that have changed since the previous count are read.
+        PageReply? AddArchived(CountScan count, List<FileSnapshot>? files)
         {
-            if (files is null) return CacheOverview(count, 0);
-            var job = new ArchiveCountJob(overview.Namespace, served, files, store.System.Marks.Current, count.Tally);
-            return TrySearch(job, result => onCompleted(result?.Rows is { } rows ? CacheOverview(count, rows) : null))
-                ? null
-                : AllMissingPage(overview);
+            var (known, changed) = (count.Cache.Files, new List<FileSnapshot>());
+            count.Cache.Files = [];
+            foreach (var file in files ?? [])
+            {
+                var (liveEntries, tally) = known.GetValueOrDefault(file.File);
+                if (liveEntries == file.LiveEntries) AddFile(count, file, tally);
+                else changed.Add(file);
+            }
+
+            if (changed.Count == 0) return CacheOverview(count, 0);
+            var job = new ArchiveCountJob(overview, served, changed, store.System.Marks.Current, count.Tally);
+            return TrySearch(job, OnCounted) ? null : AllMissingPage(overview);
+
+            void OnCounted(ArchiveCountResult? result)
+            {
+                foreach (var (file, tally) in result?.Tallies ?? []) AddFile(count, file, tally);
+                onCompleted(result?.Rows is { } rows ? CacheOverview(count, rows) : null);
+            }
         }
 
-        Overview CacheOverview(OverviewCache.Scan count, long rows) =>
-            new([overviews.Add(overview.Namespace, served, count.Tally, count.Lifetime + (rows * CacheTimePerRow))], false, missing);
+        Overview CacheOverview(CountScan count, long rows) =>
+            new([overviews.Add(overview, served, count.Tally, count.Lifetime + (rows * CacheTimePerRow))], false, missing);
+
+        static void AddFile(CountScan count, FileSnapshot file, OverviewTally tally)
+        {
+            count.Cache.Files[file.File] = (file.LiveEntries, tally);
+            count.Tally.Add(tally);
+        }
     }
 
     // Each request does a limited amount of work and reports how far it got. A search of any size therefore never times out, lets other
