@@ -117,7 +117,8 @@ internal sealed class LabelScan(
     protected override long? StableUntilMs(DerivedRun run, RunSummary summary)
     {
         if (LabelTally.ValueOf(summary.Facts, query.Label) is null) return long.MaxValue;
-        if (summary.Outcome.IsTerminal()) return lister.VisibleStateOf(run.Cells, summary).IsTerminal() ? long.MaxValue : null;
+        // An outcome that isn't shown yet will be in a moment, so the next scan builds the segment again.
+        if (summary.Outcome.IsTerminal()) return lister.VisibleStateOf(run.Cells, summary).IsTerminal() ? long.MaxValue : NowMs;
         // Another workflow decides whether a reusable key is in use.
         if (run.Cells.HasReusableKey) return null;
         var (activity, dueMs) = lister.ActivityOf(run.Cells, summary);

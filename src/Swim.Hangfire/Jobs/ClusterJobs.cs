@@ -81,13 +81,14 @@ internal sealed class ClusterJobs(SecureClient cluster, TransactionOutbox outbox
     /// <summary>Returns the job that a workflow represents, or null if it has been deleted or is another kind of workflow.</summary>
     public StoredJob? Read(string workflowId) => GetRun(workflowId) is { } run ? Read(run) : null;
 
-    /// <summary>Counts the workflows that have a label. Returns null if the cluster can't, as during an upgrade from 0.7.0.</summary>
+    /// <summary>Counts the workflows that have a label.</summary>
+    /// <returns>Null if the cluster can't count them all, as during an upgrade from 0.7.0. A list may still be complete.</returns>
     public IList<LabelCount>? Count(string label)
     {
         var request = new GetOverviewRequest { CountLabel = label, FlagLabel = Tools.ParentLabel };
         var overview = cluster.Client.Caller.CallAsync(
             (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).GetOverviewAsync(request, call), TimeSpan.Zero, default).Block();
-        return overview.Incomplete ? throw Incomplete("jobs") : overview.LabelCounts?.Groups;
+        return overview.Incomplete ? null : overview.LabelCounts?.Groups;
     }
 
     /// <summary>Lists the workflows that have the adapter's label, with the newest first.</summary>

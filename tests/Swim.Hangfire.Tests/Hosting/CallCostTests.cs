@@ -18,13 +18,13 @@ public sealed class CallCostTests
         await using var host = await TestHost.NodeAsync();
         await Wait.UntilAsync(() => !host.Get<StartupGate>().Holds(storedUnixMs: 0));
         var methods = new ConcurrentQueue<string>();
-        using var listener = new MeterListener { InstrumentPublished = static (instrument, all) => all.EnableMeasurementEvents(instrument) };
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = static (instrument, all) => all.EnableMeasurementEvents(instrument);
         listener.SetMeasurementEventCallback<long>((_, _, tags, _) =>
         {
             foreach (var tag in tags) methods.Enqueue($"{tag.Value}".Split('/')[^1]);
         });
         listener.Start();
-        var rows = host.Get<ClusterJobs>().RowsListed;
 
         // One at a time, because a job that had to wait for a worker is read again.
         for (var done = 1; done <= Count; done++)
@@ -33,6 +33,7 @@ public sealed class CallCostTests
             await foreach (var _ in host.Swim.WatchAsync(workflow)) continue;
         }
 
+        var rows = host.Get<ClusterJobs>().RowsListed;
         var statistics = host.Monitor.GetStatistics();
         Assert.Equal((Count, 0, 0), (statistics.Succeeded, statistics.Enqueued, statistics.Processing));
         Assert.Equal(Count, host.Monitor.HourlySucceededJobs().Values.Sum());

@@ -76,6 +76,7 @@ internal sealed class HistoryLister(
     {
         if (overviews.Find(overview, served) is { } cached) return new Overview([cached], false, missing);
         if (_queuedSearches.Count >= QueuedSearchesMax) return AllMissingPage(overview);
+        if (overview.Labels is not null && store.History.IsFileMissing) return AllMissingPage(overview);
         var scan = overviews.BeginScan(overview, served);
         if (scans.TryCompleteNow(scan, ListPlace.Start)) return AddArchived(scan, SnapshotFiles());
         return TryQueue(served, onCompleted, BeginLongScan) ? null : AllMissingPage(overview);
