@@ -48,7 +48,8 @@ internal static class OverviewMapping
         RequestText.Check("count_label", request.CountLabel);
         RequestText.Check("flag_label", request.FlagLabel);
         if (request is { CountLabel: "", FlagLabel: not "" }) throw ApiErrors.Invalid("flag_label needs count_label.");
-        return new(@namespace, BucketSet.All()) { Labels = request.CountLabel == "" ? null : new(request.CountLabel, request.FlagLabel) };
+        var labels = request.CountLabel.Length == 0 ? null : new LabelQuery(request.CountLabel, request.FlagLabel);
+        return new(@namespace, BucketSet.All()) { Labels = labels };
     }
 
     public static GetOverviewResponse ToProto(Overview overview, long nowMs, Func<string, bool> mayRead)
