@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Swim.Client.Jobs;
 using Swim.Hangfire.Jobs;
 using Swim.Hangfire.Startup;
 using Swim.Hangfire.Tests.Conformance;
