@@ -1,7 +1,4 @@
-using System.Globalization;
 using Grpc.Core;
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 using Swim.Node.Calls;
 using Swim.Node.Configuration;
 using Swim.Node.Http;
@@ -64,7 +61,7 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
             var previous = entry.OrderKey is { } key ? latestByKey.GetValueOrDefault(key) : null;
             submissions.Add(_caller is null
                 ? ServeAsync(entry, previous, new DirectContext(entry.Trace ?? trace, cancel))
-                : AuthorizeAndServeAsync(entry, previous, entry.Trace ?? trace, _caller));
+                : AuthorizeAndServeAsync(entry, previous, entry.Trace ?? trace, _caller, cancel));
             if (entry.OrderKey is { } ownKey) latestByKey[ownKey] = submissions[^1];
             if (submissions.Count < node.BatchConcurrency) continue;
             Task oldest = submissions[^node.BatchConcurrency];
@@ -88,19 +85,18 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
         if (answer.Error is { } error) error.Message = string.Concat(error.Message.EnumerateRunes().Take(ShortMessageLength));
     }
 
-    private async Task<BatchAnswer> AuthorizeAndServeAsync(Entry entry, Task? previous, (string Parent, string State) trace, ApiCall caller)
+    private async Task<BatchAnswer> AuthorizeAndServeAsync(
+        Entry entry, Task? previous, (string Parent, string State) trace, ApiCall caller, CancellationToken cancel)
     {
-        var http = new DefaultHttpContext { RequestAborted = context.CancellationToken };
-        http.Request.Headers.TraceParent = trace.Parent;
-        http.Request.Headers.TraceState = trace.State;
         if (node.Gate?.CountBatchEntry(caller) is { } rateLimited) return AnswerOf(rateLimited.ToException());
-        http.Connection.RemoteIpAddress = caller.Http.Connection.RemoteIpAddress;
-        BatchAnswer? answer = null;
-        var rule = caller.Rule with { Name = entry.Method };
-        var call = new HttpCall(http, http.RequestAborted);
-        await node.Recorder.ServeOnBehalfOfAsync(
-            caller, http, rule, async _ => answer = await ServeAsync(entry, previous, call).ConfigureAwait(false)).ConfigureAwait(false);
-        return answer ?? AnswerOf(http.Features.GetRequiredFeature<ApiCall>().Denied!.ToException());
+        var call = caller.CreatePart(caller.Rule with { Name = entry.Method });
+        node.Recorder.Begin(call);
+        var answer = call.Denied is { } denial
+            ? AnswerOf(denial.ToException())
+            : await ServeAsync(entry, previous, new DirectContext(trace, cancel) { Caller = call }).ConfigureAwait(false);
+        var wasAbandoned = answer.Error is not null && context.CancellationToken.IsCancellationRequested;
+        node.Recorder.End(call, wasAbandoned ? StatusCode.Cancelled : (StatusCode)answer.Status);
+        return answer;
     }
 
     private async Task<BatchAnswer> ServeAsync(Entry entry, Task? previous, ServerCallContext call)
@@ -117,8 +113,6 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
         {
             // When the node stops, the caller must still learn which entries were stored.
             var rejection = exception as RpcException ?? CoreCalls.Interrupted(node);
-            // The audit trail reads the entry's result from this header.
-            (call as HttpCall)?.Http.Response.Headers.GrpcStatus = ((int)rejection.StatusCode).ToString(CultureInfo.InvariantCulture);
             return AnswerOf(rejection);
         }
     }

@@ -111,6 +111,7 @@ internal static class WorkerMapping
             Tracestate = trace.ElementAtOrDefault(1) ?? "",
             LeaseUntilUnixMs = dispatch.LeaseUntilUnixMs,
             AtMostOnce = dispatch.RunsAtMostOnce,
+            Job = AssignedJobMapping.ToProto(dispatch),
             Decide = details.Decide is { } decide ? JournalMapping.ToProto(decide) : null,
         };
         if (assign.IsLastAttempt is { } isLast) assignment.LastAttempt = isLast;

@@ -312,7 +312,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
 
     public override async Task<GetOverviewResponse> GetOverview(GetOverviewRequest request, ServerCallContext context)
     {
-        var command = new OverviewCommand(NamespaceOf(request.Namespace, context), BucketSet.All());
+        var command = OverviewMapping.CommandOf(request, NamespaceOf(request.Namespace, context));
         var overview = await _core.SendAsync<Overview>(command, context).ConfigureAwait(false);
         return OverviewMapping.ToProto(overview, node.NowMs, (ApiCall.Of(context)?.Grants ?? Grants.All).Covers);
     }

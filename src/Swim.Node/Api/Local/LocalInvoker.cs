@@ -60,11 +60,11 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
     public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options) => throw NotUsed(method);
 
-    // Every job makes these calls, so they take the fast path. Returns null if the call needs access checks, masking or a copied request.
+    // Every job makes these calls, so they take the fast path. Returns null for a visitor, for masking, or if the request needs a copy.
     private IDisposable? CallDirectly<TRequest, TResponse>(
         Method<TRequest, TResponse> method, CallOptions options, object request) => request switch
         {
-            _ when Visitor is not null || node.ApplicationGate is not null => null,
+            _ when Visitor is not null => null,
             _ when options.Headers?.Get(SensitivePaths.MaskingHeader) is not null => null,
             V1.EnqueueJobRequest job when IsEligible(job) =>
                 new DirectCall(this, method.FullName, options) { Size = job.ArgumentsJson.Length }

@@ -70,7 +70,7 @@ internal static class DispatchBuilder
         var firstGeneration = Math.Max(Generations.KeyGenerationOf(cells, task.Index, attempt.Generation),
             Generations.FirstCountedGeneration(cells, task, attempt.Generation));
         // This iterates over cells instead of generations, because the range can span billions of generations.
-        return cells.OfTask(CellKind.TaskCheckpoint, task.Index).Select(static cell => (int)cell.Key.Subkey.B).Reverse()
+        return cells.LatestSubkeysOf(CellKind.TaskCheckpoint, task.Index).Select(static key => (int)key.B)
             .Where(generation => generation == attempt.Generation || (generation >= firstGeneration && generation < attempt.Generation))
             .Select(generation => TaskCheckpoint.Of(cells, attempt with { Generation = generation }))
             .FirstOrDefault(checkpoint => checkpoint is not null);
