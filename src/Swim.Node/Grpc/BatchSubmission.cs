@@ -61,7 +61,7 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
             var previous = entry.OrderKey is { } key ? latestByKey.GetValueOrDefault(key) : null;
             submissions.Add(_caller is null
                 ? ServeAsync(entry, previous, new DirectContext(entry.Trace ?? trace, cancel))
-                : AuthorizeAndServeAsync(entry, previous, entry.Trace ?? trace, _caller, cancel));
+                : AuthorizeAndServeAsync(entry, previous, entry.Trace ?? trace, _caller, isFirst: submissions.Count == 0, cancel));
             if (entry.OrderKey is { } ownKey) latestByKey[ownKey] = submissions[^1];
             if (submissions.Count < node.BatchConcurrency) continue;
             Task oldest = submissions[^node.BatchConcurrency];
@@ -86,9 +86,10 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
     }
 
     private async Task<BatchAnswer> AuthorizeAndServeAsync(
-        Entry entry, Task? previous, (string Parent, string State) trace, ApiCall caller, CancellationToken cancel)
+        Entry entry, Task? previous, (string Parent, string State) trace, ApiCall caller, bool isFirst, CancellationToken cancel)
     {
-        if (node.Gate?.CountBatchEntry(caller) is { } rateLimited) return AnswerOf(rateLimited.ToException());
+        // The call itself has been counted, and stands for its first entry.
+        if (!isFirst && node.Gate?.CountBatchEntry(caller) is { } rateLimited) return AnswerOf(rateLimited.ToException());
         var call = caller.CreatePart(caller.Rule with { Name = entry.Method });
         node.Recorder.Begin(call);
         var answer = call.Denied is { } denial

@@ -77,6 +77,21 @@ public sealed class GrantTests
         Assert.InRange(codes["OK"], 3, 150);
     }
 
+    [Fact]
+    public async Task A_batch_counts_only_its_jobs_and_suggests_a_key_for_each()
+    {
+        // A token may make two seconds' worth of calls at once.
+        await using var cluster = await StartAsync(1, static options => options with { CallsPerSecond = 2 });
+        var job = new V1.EnqueueJobRequest { Handler = "shop:one", SuggestKey = true };
+        var request = new V1.EnqueueJobsRequest { Jobs = { Enumerable.Repeat(job, 4) } };
+
+        var response = await cluster.Client(Token("submit")).Caller.CallAsync(
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).EnqueueJobsAsync(request, call), TimeSpan.Zero, default);
+
+        Assert.All(response.Answers, static answer => Assert.Null(answer.Error));
+        Assert.Equal(4, response.Answers.DistinctBy(static answer => answer.Submitted.SuggestedKey).Count());
+    }
+
     [Theory, InlineData("submit shop:*"), InlineData("serve=other")]
     public async Task A_rejected_worker_is_told_which_pool_its_token_lacks(string grants)
     {
