@@ -80,6 +80,8 @@ internal sealed class GrpcLink : INodeLink, IDisposable
         {
             await foreach (var message in outgoing.WithCancellation(connectionEnded.Token).ConfigureAwait(false))
             {
+                if (message.Hello is { } hello) hello.AcceptsBatches = true;
+
                 // The node then assigns nothing more, so no assignment is in flight when the stream closes.
                 if (_isOutdated && message.Heartbeat) message.Stalled = true;
                 var sending = stream.WriteAsync(message, connectionEnded.Token);
@@ -105,14 +107,17 @@ internal sealed class GrpcLink : INodeLink, IDisposable
         {
             while (await stream.MoveNext().ConfigureAwait(false))
             {
-                // A node checks the grants of the token that has opened the stream, so a changed token needs a new stream.
-                if (stream.Current.Ping is not null)
+                foreach (var message in stream.Current.Batch?.Messages ?? (IEnumerable<NodeMessage>)[stream.Current])
                 {
-                    if (_isOutdated) return "The token has changed.";
-                    (_wasAccepted, _isOutdated) = (true, _tokens is { HasChanged: true });
-                }
+                    // A node checks the grants of the token that has opened the stream, so a changed token needs a new stream.
+                    if (message.Ping is not null)
+                    {
+                        if (_isOutdated) return "The token has changed.";
+                        (_wasAccepted, _isOutdated) = (true, _tokens is { HasChanged: true });
+                    }
 
-                onMessage(stream.Current);
+                    onMessage(message);
+                }
             }
 
             return $"{server} has closed the stream.";
