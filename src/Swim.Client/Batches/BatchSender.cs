@@ -92,12 +92,8 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
     private static BatchEntry EntryOf(Submission submission, SubmissionSpan span) =>
         new() { Request = submission.Request, Traceparent = span.Headers.Parent ?? "", Tracestate = span.Headers.State ?? "" };
 
-    private static EnqueueJobRequest JobOf(Submission submission, SubmissionSpan span)
-    {
-        var job = (EnqueueJobRequest)submission.Message;
-        // The original stays without a trace, because it gets a new span if it is sent again.
-        return span.Headers.Parent is { } parent ? new(job) { Traceparent = parent, Tracestate = span.Headers.State ?? "" } : job;
-    }
+    private static EnqueueJobRequest JobOf(Submission submission, SubmissionSpan span) =>
+        span.Headers.AddTo((EnqueueJobRequest)submission.Message);
 
     private static BatchCall CallOf(List<Submission> chunk, List<SubmissionSpan> spans)
     {

@@ -67,4 +67,8 @@ internal readonly record struct TraceHeaders(string? Parent, string? State)
         if (State is not null) headers.Add(StateName, State);
         return call.WithHeaders(headers);
     }
+
+    /// <summary>Returns a job as an entry of a batch. The original stays without a trace, because it may be sent again.</summary>
+    public V1.EnqueueJobRequest AddTo(V1.EnqueueJobRequest job) =>
+        Parent is null ? job : new(job) { Traceparent = Parent, Tracestate = State ?? "" };
 }

@@ -113,6 +113,10 @@ internal static class CallFailure
         };
     }
 
+    /// <summary>Returns the failure with which a call of its own would have reported the error of a batch's entry.</summary>
+    public static RpcException RejectionOf(StatusCode status, Error error) =>
+        new(new Status(status, error.Message), new Metadata { { ErrorTrailer, error.ToByteArray() } });
+
     /// <summary>
     /// Returns an enum value's name as gRPC and protobuf write it, such as <c>INVALID_ARGUMENT</c> for <c>InvalidArgument</c>.
     /// </summary>

@@ -29,6 +29,9 @@ internal sealed class FailoverCaller : IDisposable
     private readonly ILocalNodes? _local;
     private readonly OutageLog[] _outages;
     private readonly Failback _failback;
+
+    // This has one element for each server, or is null if the client doesn't share calls.
+    private readonly SharedCalls[]? _shared;
     private Stub? _stub;
 
     public FailoverCaller(SwimClientOptions options, ILoggerFactory loggers, ILocalNodes? local = null)
@@ -43,7 +46,13 @@ internal sealed class FailoverCaller : IDisposable
         {
             InProcess = (server, closed) => local?.InvokerOf(server, options, closed),
         };
+
+        // A call within the process has no message to save. A token provider may return a different token for each caller.
+        if (local is null && options.TokenProvider is null)
+            _shared = [.. options.Servers.Select((_, server) => new SharedCalls(() => _pool.InvokerOf(server), options.Clock))];
     }
+
+    private delegate AsyncUnaryCall<T> ServerCall<T>(int server, CallInvoker invoker, CallOptions options);
 
     /// <summary>Gets the client's logger.</summary>
     public ILogger Log { get; }
@@ -130,8 +139,12 @@ internal sealed class FailoverCaller : IDisposable
     /// <exception cref="SwimException">The call was rejected, or no server responded in time.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The client was disposed before or during the call.</exception>
-    public async Task<T> CallAsync<T>(
+    public Task<T> CallAsync<T>(
         Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> call, TimeSpan wait, CancellationToken cancel, TimeSpan? timeout = null)
+        where T : class =>
+        TryServersAsync((_, invoker, options) => call(invoker, options), wait, timeout, cancel);
+
+    private async Task<T> TryServersAsync<T>(ServerCall<T> call, TimeSpan wait, TimeSpan? timeout, CancellationToken cancel)
         where T : class
     {
         var budget = new CallBudget((timeout ?? _options.CallTimeout) + wait, _options.Clock);
@@ -152,7 +165,7 @@ internal sealed class FailoverCaller : IDisposable
                 try
                 {
                     var invoker = _pool.Count == 1 ? HedgedInvokerOf(server, wait) : _pool.InvokerOf(server);
-                    using var pending = Begin(call, invoker, budget.DeadlineWithin(limit), cancel);
+                    using var pending = call(server, invoker, OptionsOfTry(budget.DeadlineWithin(limit), cancel));
                     return RecordSuccess(server, await pending.ResponseAsync.ConfigureAwait(false));
                 }
                 catch (RpcException latest)
@@ -184,7 +197,7 @@ internal sealed class FailoverCaller : IDisposable
         var server = HasOwnNode ? Failback.OwnServer : _pool.Current;
         try
         {
-            using var pending = Begin(call, HedgedInvokerOf(server, wait), DateTime.UtcNow + _options.CallTimeout + wait, cancel);
+            using var pending = call(HedgedInvokerOf(server, wait), OptionsOfTry(DateTime.UtcNow + _options.CallTimeout + wait, cancel));
             return RecordSuccess(server, await pending.ResponseAsync.ConfigureAwait(false));
         }
         catch (RpcException failure)
@@ -259,12 +272,20 @@ internal sealed class FailoverCaller : IDisposable
     public Task<SubmitWorkflowResponse> SubmitAsync(ISubmitRequest request, SubmissionSpan span, CancellationToken cancel)
     {
         var wait = TimeSpan.FromMilliseconds(Math.Clamp(request.WaitMs, 0, SwimClient.WaitMax.TotalMilliseconds));
-        return CallAsync(
-            (invoker, call) => request is EnqueueJobRequest job
-                ? WorkflowsOf(invoker).EnqueueJobAsync(job, span.Headers.AddTo(call))
-                : WorkflowsOf(invoker).SubmitWorkflowAsync((SubmitWorkflowRequest)request, span.Headers.AddTo(call)),
-            wait, cancel);
+        return TryServersAsync(
+            (server, invoker, call) => request switch
+            {
+                EnqueueJobRequest job when _shared is not null && SharedCalls.CanShare(job) =>
+                    EnqueueShared(_shared[server], job, span.Headers, invoker, call),
+                EnqueueJobRequest job => WorkflowsOf(invoker).EnqueueJobAsync(job, span.Headers.AddTo(call)),
+                _ => WorkflowsOf(invoker).SubmitWorkflowAsync((SubmitWorkflowRequest)request, span.Headers.AddTo(call)),
+            },
+            wait, null, cancel);
     }
+
+    private AsyncUnaryCall<SubmitWorkflowResponse> EnqueueShared(
+        SharedCalls shared, EnqueueJobRequest job, TraceHeaders trace, CallInvoker invoker, CallOptions call) =>
+        shared.Enqueue(job, trace, call, () => WorkflowsOf(invoker).EnqueueJobAsync(job, trace.AddTo(call)));
 
     private bool HasRoundAfter(int round, SwimException failure) => round < _options.RoundsMax
         && (round < SwimClientOptions.FastRoundsMax || CallFailure.IsTransient(failure)) && !CallFailure.NeedsMemberThatIsDown(failure);
@@ -296,11 +317,10 @@ internal sealed class FailoverCaller : IDisposable
 
     private Action<string> HedgeLoggerOf(int server) => method => ClientLog.SendingAgain(Log, _pool.AddressOf(server), method);
 
-    private static AsyncUnaryCall<T> Begin<T>(
-        Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> call, CallInvoker invoker, DateTime deadline, CancellationToken cancel)
+    private static CallOptions OptionsOfTry(DateTime deadline, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
-        return call(invoker, new CallOptions(deadline: deadline, cancellationToken: cancel));
+        return new CallOptions(deadline: deadline, cancellationToken: cancel);
     }
 
     private T RecordSuccess<T>(int server, T response)

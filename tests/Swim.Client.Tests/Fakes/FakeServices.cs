@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Google.Protobuf;
 using Grpc.Core;
 using Swim.V1;
@@ -25,6 +26,13 @@ internal sealed class FakeAnswers
 
     public Func<SubmitWorkflowRequest, SubmitWorkflowResponse> Submit { get; set; } =
         _ => new SubmitWorkflowResponse { WorkflowId = FakeNode.WorkflowId, Acked = AckLevel.K };
+
+    /// <summary>The jobs of each call to EnqueueJob or EnqueueJobs, with the call's own traceparent.</summary>
+    public ConcurrentQueue<(EnqueueJobRequest[] Jobs, string? Trace)> Enqueued { get; } = [];
+
+    /// <summary>Answers one job, given whether it is an entry of a batch.</summary>
+    public Func<EnqueueJobRequest, bool, Task<SubmitWorkflowResponse>> Enqueue { get; set; } =
+        (_, _) => throw new RpcException(new Status(StatusCode.Unimplemented, "Method is unimplemented."));
 
     public Func<GetWorkflowRequest, int, Workflow> Get { get; set; } = (_, _) => FakeNode.Finished();
 
@@ -100,6 +108,8 @@ internal abstract class WorkflowsMethods
     public static void Bind(ServiceBinderBase binder, WorkflowsMethods? service)
     {
         Unary.Add<SubmitWorkflowRequest, SubmitWorkflowResponse>(binder, "swim.v1.Workflows", "SubmitWorkflow");
+        Unary.Add<EnqueueJobRequest, SubmitWorkflowResponse>(binder, "swim.v1.Workflows", "EnqueueJob");
+        Unary.Add<EnqueueJobsRequest, SubmitWorkflowsResponse>(binder, "swim.v1.Workflows", "EnqueueJobs");
         Unary.Add<GetWorkflowRequest, Workflow>(binder, "swim.v1.Workflows", "GetWorkflow");
         Unary.Add<CancelWorkflowRequest, CancelWorkflowResponse>(binder, "swim.v1.Workflows", "CancelWorkflow");
         Unary.Add<ValidateWorkflowRequest, ValidateWorkflowResponse>(binder, "swim.v1.Workflows", "ValidateWorkflow");
@@ -110,6 +120,10 @@ internal abstract class WorkflowsMethods
     }
 
     public abstract Task<SubmitWorkflowResponse> SubmitWorkflow(SubmitWorkflowRequest request, ServerCallContext context);
+
+    public abstract Task<SubmitWorkflowResponse> EnqueueJob(EnqueueJobRequest request, ServerCallContext context);
+
+    public abstract Task<SubmitWorkflowsResponse> EnqueueJobs(EnqueueJobsRequest request, ServerCallContext context);
 
     public abstract Task<Workflow> GetWorkflow(GetWorkflowRequest request, ServerCallContext context);
 
@@ -134,6 +148,32 @@ internal sealed class FakeWorkflows(FakeAnswers answers) : WorkflowsMethods
         lock (answers.Submitted) answers.Submitted.Add(request);
         await answers.EnterAsync(context);
         return answers.Submit(request);
+    }
+
+    public override Task<SubmitWorkflowResponse> EnqueueJob(EnqueueJobRequest request, ServerCallContext context)
+    {
+        answers.Enqueued.Enqueue(([request], context.RequestHeaders.GetValue("traceparent")));
+        return answers.Enqueue(request, false);
+    }
+
+    public override async Task<SubmitWorkflowsResponse> EnqueueJobs(EnqueueJobsRequest request, ServerCallContext context)
+    {
+        answers.Enqueued.Enqueue(([.. request.Jobs], context.RequestHeaders.GetValue("traceparent")));
+        await answers.EnterAsync(context);
+        return new SubmitWorkflowsResponse { Answers = { await System.Threading.Tasks.Task.WhenAll(request.Jobs.Select(AnswerAsync)) } };
+
+        async Task<BatchAnswer> AnswerAsync(EnqueueJobRequest job)
+        {
+            try
+            {
+                return new BatchAnswer { Submitted = await answers.Enqueue(job, true) };
+            }
+            catch (RpcException rejection)
+            {
+                var error = Error.Parser.ParseFrom(rejection.Trailers.GetValueBytes("swim-error-bin"));
+                return new BatchAnswer { Status = (int)rejection.StatusCode, Error = error };
+            }
+        }
     }
 
     public override async Task<Workflow> GetWorkflow(GetWorkflowRequest request, ServerCallContext context)
