@@ -85,7 +85,7 @@ public sealed class GrantTests
         var job = new V1.EnqueueJobRequest { Handler = "shop:one", SuggestKey = true };
         var request = new V1.EnqueueJobsRequest { Jobs = { Enumerable.Repeat(job, 4) } };
 
-        var response = await cluster.Client(Token("submit")).Caller.CallAsync(
+        var response = await cluster.Client(Token("submit shop:*")).Caller.CallAsync(
             (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).EnqueueJobsAsync(request, call), TimeSpan.Zero, default);
 
         Assert.All(response.Answers, static answer => Assert.Null(answer.Error));
