@@ -92,8 +92,11 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
         if ((JobOptionRules.CSharp.FindError(job) ?? FindOptionsError(options)) is { } error) throw new ArgumentException(error);
         ValidateCallTimeout(nameof(options.TotalTimeout), options.TotalTimeout);
         var task = new JsonObject { ["id"] = TaskId, ["tool"] = call.Task.Name, ["arguments"] = call.Arguments.References };
-        JobDocument.UseHandlerSettings(task, job)
-            .With("at_most_once", options.AtMostOnce ? true : null)
+
+        // Nodes ignore `use_handler_settings` for a built-in tool, so its task must contain the defaults of a step.
+        if (Syntax.WorkerTool.Is(call.Task.Name)) JobDocument.UseHandlerSettings(task, job);
+        else JobDocument.AddAttempts(task, job, call.Task, JobDocument.DefaultAttempts);
+        task.With("at_most_once", options.AtMostOnce ? true : null)
             .With("priority", DocumentSyntax.Of(options.Priority))
             .With("concurrency", options.Concurrency is { } max ? ListOf(LimitOf(max)) : null)
             .With("rate", options.Rate is var (count, period) ? ListOf(LimitOf($"{count}/{(int)period.TotalSeconds}s")) : null)
