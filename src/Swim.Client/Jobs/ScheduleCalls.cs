@@ -48,17 +48,17 @@ public static class ScheduleCalls
     /// </example>
     public static SwimBuilder AddSchedule<TTasks>(
         this SwimBuilder swim, string name, string cron, Expression<Action<TTasks>> call, ScheduleOptions? options = null) =>
-        Declare(swim, OfJob(name, cron, call, options ?? new ScheduleOptions()));
+        Declare(swim, OfJob(name, cron, call, options ?? new ScheduleOptions(), isDeclared: true));
 
     /// <inheritdoc cref="AddSchedule{TTasks}(SwimBuilder, string, string, Expression{Action{TTasks}}, ScheduleOptions?)"/>
     public static SwimBuilder AddSchedule<TTasks>(
         this SwimBuilder swim, string name, string cron, Expression<Func<TTasks, Task>> call, ScheduleOptions? options = null) =>
-        Declare(swim, OfJob(name, cron, call, options ?? new ScheduleOptions()));
+        Declare(swim, OfJob(name, cron, call, options ?? new ScheduleOptions(), isDeclared: true));
 
     /// <inheritdoc cref="AddSchedule{TTasks}(SwimBuilder, string, string, Expression{Action{TTasks}}, ScheduleOptions?)"/>
     public static SwimBuilder AddSchedule<TTasks>(
         this SwimBuilder swim, string name, string cron, Expression<Func<TTasks, ValueTask>> call, ScheduleOptions? options = null) =>
-        Declare(swim, OfJob(name, cron, call, options ?? new ScheduleOptions()));
+        Declare(swim, OfJob(name, cron, call, options ?? new ScheduleOptions(), isDeclared: true));
 
     /// <summary>Declares a schedule that runs a typed flow. Each run is named after the schedule.</summary>
     /// <typeparam name="TIn">The type of the flow's input.</typeparam>
@@ -109,7 +109,8 @@ public static class ScheduleCalls
             (json, lookup) => FlowRuns.Write(flow, input, run with { Json = json.Options }, json, lookup);
     }
 
-    internal static ScheduleInCode OfJob(string name, string cron, LambdaExpression lambda, ScheduleOptions options)
+    internal static ScheduleInCode OfJob(
+        string name, string cron, LambdaExpression lambda, ScheduleOptions options, bool isDeclared = false)
     {
         VaryingArgumentFinder.RejectIn(name, lambda);
         var call = JobCall.ReadScheduled(lambda);
@@ -123,11 +124,12 @@ public static class ScheduleCalls
         };
         return CreateSchedule(name, cron, options, WriterOf(job)) with { Call = lambda, WriteCall = WriterOf(new JobOptions()) };
 
-        // Instances must agree on a declared schedule, so its document can't depend on whether this instance has the handler.
+        // Instances must agree on a declared schedule, so its document can't depend on whether this instance has the handler. Any other
+        // schedule outlives deployments, so a copy of the handler's settings would become outdated.
         Func<ValueJson, HandlerLookup, Submission> WriterOf(JobOptions run) => (json, lookup) =>
         {
             var handler = lookup.Find(call.Target);
-            return JobEncoder.Write(call, handler, JobEncoder.WithSettingsOf(handler.Task, run), json);
+            return JobEncoder.Write(call, handler, isDeclared ? JobEncoder.WithSettingsOf(handler.Task, run) : run, json);
         };
     }
 
