@@ -60,6 +60,10 @@ internal sealed class DeclaredLimitTable(TurnContext turn)
             var current = offer.Where(one => one.IsConnected || !isServed).Select(static one => one.Limits).Distinct().ToList();
             var declared = current.OfType<HandlerLimits>().OrderBy(static limits => limits.ToKey(), StringComparer.Ordinal).ToList();
             if (declared.Count == 0) continue;
+
+            // A job without majority consistency fails permanently, so a version that is being replaced must not cause that by itself.
+            if (!isServed || !current.TrueForAll(static limits => limits is { NeedsMajority: true }))
+                declared = declared.ConvertAll(static limits => limits with { NeedsMajority = false });
             var replacesCopies = current.TrueForAll(static limits => limits is { IsEnforced: true });
             byTool[offer.Key] = new Entry(new(declared, replacesCopies), new(declared, replacesCopies: false));
         }
