@@ -48,7 +48,8 @@ public sealed class EarlyScheduleTests : IDisposable
         var client = ClientOf(host);
         Assert.False(await client.RemoveScheduleIfExistsAsync("removed"));
         var run = await client.TriggerScheduleAsync(new() { Name = "kept" });
-        Assert.Contains("\"max\":42", (await client.GetInputAsync(new() { WorkflowId = run.WorkflowId })).DocumentJson);
+        var stored = await client.GetInputAsync(new() { WorkflowId = run.WorkflowId });
+        Assert.Contains("\"consistency\":\"majority\"", stored.DocumentJson);
         await host.StopAsync();
         Assert.DoesNotContain(_log.All, static line => line.Event == 2164);
     }
@@ -200,7 +201,7 @@ public sealed class EarlyScheduleTests : IDisposable
 
     public sealed class Export(Journal journal) : IExport
     {
-        [SwimTask("export:run", Concurrency = 42)]
+        [SwimTask("export:run", NeedsMajority = true)]
         public void Run() => journal.Add("export");
     }
 }
