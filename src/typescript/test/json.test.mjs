@@ -31,6 +31,23 @@ test('a number is read as a number only if it has that value and is written back
   assert.deepEqual(parseJson('[1.50000000000000000000,1E+30,0.00000000000000000000,1e400]'), [1.5, 1e30, 0, new ExactDecimal('1e400')]);
 });
 
+test('an integer has the same type in every notation, and can be sent on', () => {
+  const cases = [
+    ['3.0', 3],
+    ['1E2', 100],
+    ['1E+16', 1e16],
+    ['-9007199254740993.00', -9007199254740993n],
+    ['9.007199254740993E+15', 9007199254740993n],
+    ['1.2345678901234567E+19', 12345678901234567000n],
+    ['1.23456789e20', 123456789000000000000n],
+    ['1000000000000000000001.0', 10n ** 21n + 1n],
+  ];
+  for (const [json, value] of cases) {
+    assert.equal(parseJson(json), value);
+    assert.deepEqual(parseJson(toJson(parseJson(`{"a":[${json}]}`))), { a: [value] });
+  }
+});
+
 test('a long decimal cannot be used as a rounded number by accident', async () => {
   const price = parseJson('33.333333333333333333');
   for (const use of [() => price + 1, () => price * 2, () => price < 34, () => Math.round(price)]) assert.throws(use, /toNumber/);

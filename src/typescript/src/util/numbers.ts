@@ -1,4 +1,4 @@
-// Decides how numbers are read from JSON and written to it. A node keeps a number's exact decimal value, but not its type or its notation.
+// Decides how numbers are read from JSON and written to it. A node keeps a number's exact decimal value, but may change its notation.
 import { brand } from './shared.js';
 
 const NUMBER = /^-?(0|[1-9]\d*)(?:\.(\d+))?(?:e([+-]?\d+))?$/i;
@@ -8,9 +8,13 @@ const INTEGER = /^-?\d+$/;
 const MAGNITUDE_MAX = 308;
 const DOUBLE_DIGITS_MAX = 17;
 
-// A double holds any 15 digits, unless the exponent is extreme. This finds the other numbers, and text in strings that looks like them.
+// JavaScript and a node both write an integer with up to this many digits without an exponent.
+const PLAIN_DIGITS_MAX = 21;
+
+// A double holds any 15 digits, unless the exponent is extreme or makes them a large integer. This finds the other numbers, and text in
+// strings that looks like them.
 // Spelling out the repetition lets the engine skip ahead, which makes the search four times faster.
-const MAYBE_INEXACT = new RegExp(`(${'[\\d.]'.repeat(16)}+(?:[eE][+-]?\\d+)?)|\\d[eE][+-]?\\d{3,}`, 'g');
+const MAYBE_INEXACT = new RegExp(`(${'[\\d.]'.repeat(16)}+(?:[eE][+-]?\\d+)?)|\\d[eE](?:-\\d{3,}|\\+?\\d+(?![\\w"-]))`, 'g');
 const AFTER_NUMBER = ',]} \t\r\n';
 
 /** TypeScript has no declaration of this function yet. `JSON.stringify` writes its result as the text that it was given. */
@@ -62,6 +66,12 @@ export function readNumber(text: string, nearest: number): JsonNumber {
   }
   if (printed === text) return nearest;
   const [exact, rounded] = [significandOf(text), significandOf(printed)];
+  // An integer has the same type in every notation, such as 9007199254740993.00 and 9.007199254740993E+15.
+  if (exact && exact.exponent >= 0 && !Number.isSafeInteger(nearest)) {
+    const length = exact.digits.length + exact.exponent;
+    const sign = nearest < 0 ? '-' : '';
+    if (length <= PLAIN_DIGITS_MAX || !/e/i.test(text)) return readNumber(sign + exact.digits.padEnd(length, '0'), nearest);
+  }
   return exact?.digits === rounded?.digits && exact?.exponent === rounded?.exponent ? nearest : new ExactDecimal(text);
 }
 
