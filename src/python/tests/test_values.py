@@ -9,8 +9,9 @@ import unittest
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
+from enum import IntFlag
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Literal
 
 from swim_orchestrator import Context, handler
 from swim_orchestrator._documents import fields_of_workflow
@@ -47,6 +48,11 @@ class Share:
     part: Fraction
 
 
+class Access(IntFlag):
+    READ = 1
+    WRITE = 2
+
+
 class ValueTests(unittest.TestCase):
     def test_values_that_nodes_reject_become_strings(self) -> None:
         written = write_json([math.nan, math.inf, 1e308, 1e307, 0.0, "\U0001f600"], "value")
@@ -61,6 +67,14 @@ class ValueTests(unittest.TestCase):
     def test_a_number_without_a_hint_keeps_its_digits(self) -> None:
         for hint in [Any, list]:
             self.assertEqual([0.1, Decimal("1234567890123456.78")], read_json("[0.1,1234567890123456.78]", hint, "value"))
+
+    def test_an_integer_is_read_in_any_notation(self) -> None:
+        for text in ["3", "3.0", "0.3E1"]:
+            for hint, expected in [(int, 3), (Literal[3], 3), (Access, Access.READ | Access.WRITE)]:
+                self.assertIs(expected, read_json(text, hint, "value"))
+        for text, hint in [("3.5", Literal[3]), ("1.0", Literal[True]), ("1.5", Access)]:
+            with self.assertRaises(Mismatch):
+                read_json(text, hint, "value")
 
     def test_keys_that_would_merge_are_rejected(self) -> None:
         with self.assertRaisesRegex(TypeError, "two keys"):

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
-from enum import Enum
+from enum import Enum, Flag
 from pathlib import Path, PurePath
 from typing import Any
 from uuid import UUID
@@ -38,7 +38,8 @@ def convert_scalar(value: object, kind: type) -> object:
 def convert_literal(value: object, choices: tuple[Any, ...]) -> Any:
     for choice in choices:
         written = stored_form_of(choice) if isinstance(choice, Enum) else choice
-        if type(written) is type(value) and written == value:
+        is_same_kind = type(written) is type(value) or (type(written) is int and type(value) is Decimal)
+        if is_same_kind and written == value:
             return choice
     raise ValueError
 
@@ -54,7 +55,7 @@ def convert_enum(value: object, kind: type[Enum], path: str) -> Enum:
     else:
         member = None
         with contextlib.suppress(ValueError):
-            member = kind(plain(value))
+            member = kind(_read_integer(value) if isinstance(value, Decimal) and issubclass(kind, Flag) else plain(value))
         if member is not None and isinstance(value, bool) == isinstance(member.value, bool):
             if not found or member in found:
                 return member
