@@ -27,13 +27,17 @@ public sealed class ValueTests(ValueCluster cluster, ITestOutputHelper output) :
         new("int64"), // 2^63 - 1
         new("huge"), // -(10^30 + 1)
         new("real"), // The double 0.1 + 0.2
-        new("round"), // The double 1e16, which a node stores like an integer
+        new("round"), // The double 1e16, which only TypeScript writes like an integer
+        new("large"), // The double 1.2345678901234567e19, which is a bigint in TypeScript
+        new("whole"), // 3, which is the float 3.0 in Python and an integer elsewhere
         new("tiny"), // The double 1.5e-200
         new("extreme"), // The largest double
         new("least"), // The smallest positive double
         new("infinity", NotInJson, InTypeScript(null, "-Infinity")),
         new("nan", NotInJson, InTypeScript(null, "NaN")),
         new("price"), // The decimal 19.99
+        // The decimal 10.50 with its scale. TypeScript can send that, but reads it as a number.
+        new("scaled", new Deviation(null, TypeScript, "the value 10.5", "the value 10.5")),
         new("prorated"), // The decimal 10.962258064516129032258064516
         new("binary", WouldStayAString), // Bytes that aren't UTF-8
         new("instant", WouldStayAString), // 2027-01-09T13:45:30.25+02:00
@@ -47,6 +51,7 @@ public sealed class ValueTests(ValueCluster cluster, ITestOutputHelper output) :
         new("payment"), // The second alternative of a union, which has all members of the first
         new("order"), // Records in a list in a record, with a decimal, an enum and a null
         new("stock"), // A dictionary with integer keys
+        new("ranking"), // A dictionary whose keys aren't sorted, with its order
     ];
 
     private static readonly (string Pool, Language Language)[] Pools =

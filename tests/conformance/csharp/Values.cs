@@ -48,12 +48,15 @@ internal sealed record Values(string Name)
         Huge = -(BigInteger.Pow(10, 30) + 1),
         Real = 0.1 + 0.2,
         Round = 1e16,
+        Large = 1.2345678901234567e19,
+        Whole = 3,
         Tiny = 1.5e-200,
         Extreme = double.MaxValue,
         Least = double.Epsilon,
         Infinity = double.NegativeInfinity,
         Nan = double.NaN,
         Price = 19.99m,
+        Scaled = 10.50m,
         Prorated = 10.962258064516129032258064516m,
         Binary = [0, 251, 255, 254],
         Instant = new DateTimeOffset(2027, 1, 9, 13, 45, 30, 250, TimeSpan.FromHours(2)),
@@ -66,6 +69,7 @@ internal sealed record Values(string Name)
         Payment = new Refund(2500, "damaged"),
         Order = new Order(7, [new Line(1234567890123456.78m, Conformance.Color.Red, null)]),
         Stock = new() { [2] = 5, [10] = 0 },
+        Ranking = new() { ["pear"] = 1, ["apple"] = 2, ["plum"] = 3 },
     };
 
     public string? Text { get; init; }
@@ -84,6 +88,10 @@ internal sealed record Values(string Name)
 
     public double? Round { get; init; }
 
+    public double? Large { get; init; }
+
+    public int? Whole { get; init; }
+
     public double? Tiny { get; init; }
 
     public double? Extreme { get; init; }
@@ -95,6 +103,8 @@ internal sealed record Values(string Name)
     public double? Nan { get; init; }
 
     public decimal? Price { get; init; }
+
+    public decimal? Scaled { get; init; }
 
     public decimal? Prorated { get; init; }
 
@@ -120,6 +130,8 @@ internal sealed record Values(string Name)
 
     public Dictionary<int, int>? Stock { get; init; }
 
+    public Dictionary<string, int>? Ranking { get; init; }
+
     public static Values SampleOf(string name)
     {
         var values = new Values(name);
@@ -134,6 +146,8 @@ internal sealed record Values(string Name)
         {
             (byte[] left, byte[] right) => left.SequenceEqual(right),
             (Dictionary<int, int> left, Dictionary<int, int> right) => left.ToHashSet().SetEquals(right),
+            (Dictionary<string, int> left, Dictionary<string, int> right) => left.SequenceEqual(right),
+            (decimal left, decimal right) => left == right && left.Scale == right.Scale,
             _ => Equals(actual, expected),
         };
         return isEqual ? "equal" : string.Create(CultureInfo.InvariantCulture, $"the value {actual}");

@@ -47,12 +47,15 @@ class Records:
             "huge": (int, -(10**30 + 1)),
             "real": (float, 0.1 + 0.2),
             "round": (float, 1e16),
+            "large": (float, 1.2345678901234567e19),
+            "whole": (float, 3.0),
             "tiny": (float, 1.5e-200),
             "extreme": (float, sys.float_info.max),
             "least": (float, math.ulp(0.0)),
             "infinity": (float, -math.inf),
             "nan": (float, math.nan),
             "price": (Decimal, Decimal("19.99")),
+            "scaled": (Decimal, Decimal("10.50")),
             "prorated": (Decimal, Decimal("10.962258064516129032258064516")),
             "binary": (bytes, bytes([0, 251, 255, 254])),
             "instant": (datetime, datetime(2027, 1, 9, 13, 45, 30, 250_000, timezone(timedelta(hours=2)))),
@@ -65,6 +68,7 @@ class Records:
             "payment": (charge | refund, refund(kind="refund", cents=2500, reason="damaged")),
             "order": (order, order(id=7, lines=[line(price=Decimal("1234567890123456.78"), color=Color.RED, note=None)])),
             "stock": (dict[int, int], {2: 5, 10: 0}),
+            "ranking": (dict[str, int], {"pear": 1, "apple": 2, "plum": 3}),
         }
         self.samples = {name: sample for name, (_, sample) in rows.items()}
         self.values = define("Values", name=(str, ...), **{name: (hint | None, None) for name, (hint, _) in rows.items()})
@@ -76,7 +80,9 @@ class Records:
     def compare_with_sample(self, values: Any) -> str:
         actual, expected = getattr(values, values.name), self.samples[values.name]
         is_equal = type(actual) is type(expected) and (math.isnan(actual) if values.name == "nan" else actual == expected)
-        return "equal" if is_equal else f"the value {actual!a}"
+        # Equality ignores a decimal's scale and a dictionary's order.
+        is_spelled_alike = values.name not in ("scaled", "ranking") or str(actual) == str(expected)
+        return "equal" if is_equal and is_spelled_alike else f"the value {actual!a}"
 
     # The handlers of other pools never run here. They give the calls their types.
     def _handlers_of(self, pool: str) -> list[Any]:

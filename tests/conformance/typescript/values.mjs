@@ -12,12 +12,15 @@ const samples = {
   huge: -(10n ** 30n + 1n),
   real: 0.1 + 0.2,
   round: 1e16,
+  large: 12345678901234567000n,
+  whole: 3,
   tiny: 1.5e-200,
   extreme: Number.MAX_VALUE,
   least: Number.MIN_VALUE,
   infinity: -Infinity,
   nan: NaN,
   price: 19.99,
+  scaled: new ExactDecimal('10.50'),
   prorated: new ExactDecimal('10.962258064516129032258064516'),
   binary: Buffer.of(0, 251, 255, 254),
   instant: new Date('2027-01-09T13:45:30.250+02:00'),
@@ -30,6 +33,7 @@ const samples = {
   payment: { kind: 'refund', cents: 2500, reason: 'damaged' },
   order: { id: 7, lines: [{ price: new ExactDecimal('1234567890123456.78'), color: 'Red', note: null }] },
   stock: { 2: 5, 10: 0 },
+  ranking: { pear: 1, apple: 2, plum: 3 },
 };
 
 // These members arrive as strings, which docs/reference/serialization.md tells a handler to convert like this.
@@ -42,7 +46,9 @@ const sampleOf = (name) => ({ name, [name]: samples[name] });
 
 function compareWithSample({ name, [name]: received }) {
   const value = typeof received === 'string' && name in conversions ? conversions[name](received) : received;
-  return isDeepStrictEqual(value, samples[name]) ? 'equal' : `the value ${inspect(received, { depth: null, breakLength: Infinity })}`;
+  const isInOrder = name !== 'ranking' || JSON.stringify(value) === JSON.stringify(samples[name]);
+  const isEqual = isInOrder && isDeepStrictEqual(value, samples[name]);
+  return isEqual ? 'equal' : `the value ${inspect(received, { depth: null, breakLength: Infinity })}`;
 }
 
 const own = { take: handler('typescript:take', compareWithSample), give: handler('typescript:give', ({ name }) => sampleOf(name)) };
