@@ -261,6 +261,7 @@ internal sealed class SubmissionServer(
             && store.Find(submit.Id)?.IsKeyUndecided != true)
             return KeyTaken(holder);
         if (store.Find(submit.Id)?.IsComplete == true) return null;
+        if (AwaitsOtherSpelling(submit)) return OwnerRejections.NotYet;
         if (WriterCap.RejectsNewWork(submit.Bucket)) return WriterCap.Rejection;
         if (LevelRequirements.CheckCanStore(turn, store, submit) is { } rejection) return rejection;
         if (finder.FindTombstone(submit.Id) is not null) return null;
@@ -269,6 +270,10 @@ internal sealed class SubmissionServer(
         if (EphemeralVoters.Validate(turn, submit.Definition.Span) is { } noVoters) return noVoters;
         return FindOverload(submit) is { } overload && !writes.AcceptedWork.MayExceed(overload, submit) ? overload : null;
     }
+
+    // The earlier definition cell wins, and refers to the chunks of its own input. An input in another spelling can't replace those.
+    private bool AwaitsOtherSpelling(SubmitCommand submit) => store.Find(submit.Id) is { Submission.Input: { } input } cells
+        && !cells.HasAllChunks(input) && input.Fingerprint != Blob.FingerprintOf(submit.Input.Span);
 
     private Refused? FindOverload(SubmitCommand submit) =>
         writes.Memory.ValidateNewWorkflow(submit.Bucket, submit.Input.Length + JsonSize.InMemory(submit.Definition.Span))

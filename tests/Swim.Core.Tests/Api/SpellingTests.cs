@@ -2,7 +2,9 @@ using System.Text;
 using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 using Swim.Core.Scheduling;
+using Swim.Core.State;
 using Swim.Core.Tests.Kernel;
 using Swim.Core.Workflows;
 using Xunit;
@@ -70,6 +72,43 @@ public sealed class SpellingTests
         Assert.IsNotType<Refused>(cluster.Ask(1, Schedule));
         Assert.IsNotType<Refused>(cluster.Ask(1, Schedule with { Input = Canonical }));
         Assert.Equal("SCHEDULE_EXISTS", Assert.IsType<Refused>(cluster.Ask(1, Schedule with { Input = "{}"u8.ToArray() })).Code);
+    }
+
+    [Theory, InlineData("accept", false), InlineData("rerun", true), InlineData("fail", true)]
+    public void A_result_is_canonical_if_a_change_of_its_winner_has_consequences(string policy, bool isCanonical)
+    {
+        var cluster = Start(isRaised: true);
+        var submit = KernelCluster.Submission(
+            $$$"""{"on_winner_change":"{{{policy}}}","tasks":[{"id":"a","wait_for":{"event":"price"}}],"output":"$OUTPUT[a]"}""");
+
+        cluster.Ask(1, submit);
+        cluster.Ask(1, new SignalCommand("default", submit.Id, "price", "1", Sent));
+        cluster.RunFor(3_000);
+
+        var view = ViewOf(cluster, new GetCommand("default", submit.Id, TimeSpan.Zero));
+        Assert.Equal(isCanonical ? Canonical : Sent, view.Output.ToArray());
+    }
+
+    [Fact]
+    public void A_repetition_in_another_spelling_is_not_acknowledged_while_the_first_input_is_incomplete()
+    {
+        var cluster = Start(isRaised: true);
+        var text = new string('x', 1_800_000);
+        var input = Encoding.UTF8.GetBytes($$"""{"b":"{{text}}","a":1}""");
+        var submit = Plain with { Key = "", Input = input, Id = WorkflowId.FromRandom(7, Plain.Definition.Span, input) };
+        var respelled = submit with { Input = JsonRewriter.ToCanonical(input) };
+        cluster.Loses = static send => send.To == new NodeId(3)
+            && !(send.Message is PushCells { Frames: [var frame] } && frame.Cells.Any(static cell => cell.Key.Kind == CellKind.Definition));
+        cluster.AskOwner(1, submit);
+        cluster.RunFor(100);
+        Assert.False(cluster.Replicas[new NodeId(3)].Find(submit.Id)!.IsComplete);
+
+        Assert.Equal("NOT_YET_HERE", Assert.IsType<Refused>(cluster.AskOwner(3, respelled)).Code);
+
+        cluster.Loses = static _ => false;
+        cluster.CatchUp();
+        Assert.Equal(submit.Id, Assert.IsType<Submitted>(cluster.AskOwner(3, respelled)).Id);
+        Assert.Equal(input, cluster.Replicas[new NodeId(3)].Find(submit.Id)!.Input?.ToArray());
     }
 
     [Fact]

@@ -103,6 +103,8 @@ internal sealed class WaitTaskRunner(
     // couldn't tell that it was for an approval, or is older than version 0.8.
     private static ControlOutcome? OutcomeOf(WorkflowCells cells, TaskDefinition task, TaskStatus status, string name, byte[] payload)
     {
+        if (FlowValueResolver.ComparesResultsOf(cells.Definition!)) payload = JsonRewriter.Canonical(payload).ToArray();
+
         // With 'until', the document itself decides what a rejection means.
         var isYes = task.Flow.Until is null && ApprovalAnswer.HasRejection(payload) ? false
             : !WaitTerms.NeedsAnswer(task, name) || HasSucceededWith(cells, task, status, payload) ? true

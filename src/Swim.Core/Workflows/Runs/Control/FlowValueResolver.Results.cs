@@ -49,11 +49,13 @@ internal sealed partial class FlowValueResolver
     }
 
     /// <summary>
-    /// Returns true if the stored hashes of a child's results stand in for their values, so that the results must be stored in canonical
-    /// form. A majority is found by those hashes, and a loop over another loop's results derives idempotency keys from them.
+    /// Returns true if the stored hashes of a workflow's results stand in for their values, so that the results must be stored in canonical
+    /// form. Those hashes decide whether a winner has changed and whether there is a majority, and a loop over another loop's results
+    /// derives idempotency keys from them.
     /// </summary>
-    public static bool ComparesResultsOf(WorkflowDefinition child) => child is { TasksPerElement: 1, HasOutput: false }
-        && (child.Template is not null || child.Group?.Completion.Rule == CompletionRule.Majority);
+    public static bool ComparesResultsOf(WorkflowDefinition workflow) => workflow.OnWinnerChange != WinnerChangePolicy.Accept
+        || (workflow is { TasksPerElement: 1, HasOutput: false }
+            && (workflow.Template is not null || workflow.Group?.Completion.Rule == CompletionRule.Majority));
 
     /// <summary>Returns a hash that is equal for equal results. A result that is stored with its hash isn't read.</summary>
     public ulong HashOf(WorkflowCells child, int element)
