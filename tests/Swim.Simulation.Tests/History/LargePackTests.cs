@@ -1,6 +1,7 @@
 using MessagePack;
 using Swim.Core.Primitives;
 using Swim.Core.State;
+using Swim.Simulation.Disk;
 using Xunit;
 
 namespace Swim.Simulation.Tests.History;
@@ -11,7 +12,7 @@ public sealed class LargePackTests
     private const int Number = 7;
     private const int Mib = 1 << 20;
 
-    private readonly IDisk _disk = new SealingCluster().Nodes[0].Disk;
+    private readonly SimDisk _disk = new SealingCluster().Nodes[0].Disk;
 
     [Fact]
     public void Writing_and_reading_make_no_copy()

@@ -282,8 +282,8 @@ internal sealed partial class WorkflowCells
         ? CellPayloads.Definition(cell) with { Namespace = original.Namespace, Definition = original.Definition, Input = original.Input }
         : CellPayloads.Definition(cell);
 
-    // The namespace, definition, input and plan are all determined by the ID. Once they have been parsed, a contradicting cell must not
-    // change them, or queues and children would refer to tasks that no longer exist.
+    // The ID determines the namespace, definition, plan and input, except for the input's spelling. Once they have been parsed, a
+    // contradicting cell must not change them, or queues and children would refer to tasks that no longer exist.
     private void PreserveOriginal(Cell incoming)
     {
         if (incoming.Key.Kind is not (CellKind.Definition or CellKind.Plan) || incoming.Key.Subkey != default) return;
