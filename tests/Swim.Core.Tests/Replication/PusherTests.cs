@@ -13,14 +13,9 @@ public sealed class PusherTests
 {
     private const string Key = "0123456789abcdef0123456789abcdef";
     private const string Job = "{tasks: [{id: a, echo(1)}]}";
-    private const string SlowJob = "{tasks: [{id: a, after(200, 1)}]}";
     private const string DelayedJob = "{tasks: [{id: w, wait_for: {delay: 1s}}, {id: a, depends_on: [w], echo(1)}]}";
 
     private static readonly int Bucket = Buckets.BucketOf(WorkflowId.PlaceOf("default", Key));
-
-    // A key that needs a quorum check, in the same bucket.
-    private static readonly string UserKey = Enumerable.Range(0, 1_000_000).Select(static number => $"order-{number}")
-        .First(static key => Buckets.BucketOf(WorkflowId.PlaceOf("default", key)) == Bucket);
 
     private readonly List<(long AtMs, int To, DeltaFrame Frame)> _pushed = [];
     private KernelCluster _cluster = null!;
@@ -100,52 +95,6 @@ public sealed class PusherTests
         Assert.Equal(isDeferred, atMs - frame.Cells.First(IsRunning).Timestamp.PhysicalMs >= 15);
 
         static bool IsRunning(Cell cell) => cell is { Key.Kind: CellKind.Status, Status.State: TaskState.Running };
-    }
-
-    [Fact]
-    public void A_job_with_a_users_key_takes_no_more_pushes_than_one_with_a_generated_key()
-    {
-        Start();
-        Submit(Job);
-        _cluster.RunFor(100);
-        var plain = _pushed.Count;
-        _pushed.Clear();
-
-        Assert.False(Submit(Job, key: UserKey).IsKeyUnconfirmed);
-        _cluster.RunFor(100);
-
-        Assert.Equal(plain, _pushed.Count);
-        Assert.Single(_cluster.Replicas.Values.Select(static replica => replica.DigestOf(Bucket)).Distinct());
-    }
-
-    [Fact]
-    public void A_rejection_releases_the_deferred_choice_of_the_key()
-    {
-        Start();
-        var startMs = _cluster.NowMs;
-        var holder = Submit(SlowJob, key: UserKey).Id;
-
-        var rejection = Assert.IsType<Refused>(_cluster.Ask(_owners[0], KernelCluster.Submission(Loose.Json(Job), UserKey)));
-
-        Assert.Equal(("KEY_TAKEN", false), (rejection.Code, rejection.IsKeyUnconfirmed));
-        Assert.True(_cluster.Replicas[new NodeId((ulong)_owners[1])].Find(holder)!.IsKeyConfirmed);
-        Assert.InRange(_cluster.NowMs - startMs, 0, 14);
-    }
-
-    [Fact]
-    public void A_key_stays_with_its_job_if_the_planner_dies_before_it_has_pushed_its_choice()
-    {
-        Start();
-        var holder = Submit(SlowJob, key: UserKey).Id;
-        _cluster.Kill(_owners[0]);
-        Assert.DoesNotContain(_pushed, static push => push.Frame.Cells.Any(static cell => cell.Key.Kind == CellKind.KeyHeld));
-        _cluster.RunFor(5_000);
-
-        var rejection = Assert.IsType<Refused>(_cluster.Ask(_owners[2], KernelCluster.Submission(Loose.Json(Job), UserKey)));
-
-        Assert.Equal(("KEY_TAKEN", holder, false), (rejection.Code, rejection.Holder, rejection.IsKeyUnconfirmed));
-        var shown = Assert.IsType<Shown>(_cluster.Ask(_owners[2], new GetCommand("default", holder, TimeSpan.Zero)));
-        Assert.Equal(WorkflowState.Succeeded, shown.View.State);
     }
 
     [Fact]
@@ -247,8 +196,8 @@ public sealed class PusherTests
         };
     }
 
-    private Submitted Submit(string document, AckLevel level = AckLevel.K, string key = Key) =>
-        Assert.IsType<Submitted>(_cluster.Ask(_owners[0], KernelCluster.Submission(Loose.Json(document), key, level)));
+    private Submitted Submit(string document, AckLevel level = AckLevel.K) =>
+        Assert.IsType<Submitted>(_cluster.Ask(_owners[0], KernelCluster.Submission(Loose.Json(document), Key, level)));
 
     private long FirstPushMs(int owner, CellKind kind) =>
         _pushed.First(push => push.To == owner && push.Frame.Cells.Any(cell => cell.Key.Kind == kind)).AtMs;

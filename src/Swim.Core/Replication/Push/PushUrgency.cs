@@ -49,10 +49,7 @@ internal static class PushUrgencies
         var isBetweenDecisions = cell.Key.Kind == CellKind.CommitMarker
             || (workflow.Lineage is not null && workflow.Root?.Definition?.Kind == WorkflowKind.Method);
         var isClaim = cell is { Key.Kind: CellKind.Status, Status.State: TaskState.Claimed or TaskState.Running };
-
-        // Any other owner would give the key to a sole proposal too, so no reply waits for that choice.
-        var isUncontestedKey = cell.Key.Kind == CellKind.KeyHeld && workflow is { IsKeyConfirmed: true, SharesPlace: false };
-        return isBetweenDecisions || isClaim || isUncontestedKey ? PushUrgency.None : Of(submission.Ack);
+        return isBetweenDecisions || isClaim ? PushUrgency.None : Of(submission.Ack);
     }
 
     private static bool IsAtMostOnce(WorkflowDefinition definition, ulong task) =>
