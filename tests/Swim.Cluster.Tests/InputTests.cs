@@ -24,7 +24,7 @@ public sealed class InputTests
         using var first = cluster.Client(0);
         using var other = cluster.Client(2);
         var id = (await first.SubmitAsync(Submission("""{ "numbers": [1, 2.5], "name": "Ada" }"""))).WorkflowId;
-        Assert.Equal("""{"asked":{"name":"Ada","numbers":[1,2.5]},"text":"Ada 3.5"}""", (await other.WaitAsync(id)).OutputJson);
+        Assert.Equal("""{"asked":{"numbers":[1,2.5],"name":"Ada"},"text":"Ada 3.5"}""", (await other.WaitAsync(id)).OutputJson);
     }
 
     [Fact]
@@ -34,7 +34,9 @@ public sealed class InputTests
         using var client = cluster.Client(0);
         const string Numbers = "[12345678901234567890123,0.1000000000000000055]";
         var id = (await client.SubmitAsync(Submission($"{{\"numbers\":{Numbers},\"name\":\"\"}}", "n"))).WorkflowId;
-        Assert.Equal($"{{\"asked\":{{\"name\":\"\",\"numbers\":{Numbers}}},\"text\":\" 12345678901234567890123.1000000000000000055\"}}", (await client.WaitAsync(id)).OutputJson);
+        Assert.Equal(
+            $$"""{"asked":{"numbers":{{Numbers}},"name":""},"text":" 12345678901234567890123.1000000000000000055"}""",
+            (await client.WaitAsync(id)).OutputJson);
         Assert.Equal(id, (await client.SubmitAsync(Submission("{\"numbers\":[1.2345678901234567890123e22,0.1000000000000000055],\"name\":\"\"}", "n"))).WorkflowId);
     }
 

@@ -18,7 +18,7 @@ public sealed partial class HandlerTests
 
         var task = await app.RunAsync("billing:charge", "arguments: { amount: 9.99, day: friday }");
 
-        Assert.Equal("""{"amount":9.99,"day":"Friday","note":null}""", task.OutputJson);
+        Assert.Equal("""{"amount":9.99,"note":null,"day":"Friday"}""", task.OutputJson);
         Assert.Equal([1, 2, 3], seen.Select(static one => one.Task.Attempt));
         Assert.Equal(3, seen.Select(static one => one.Service).Distinct().Count(static service => service.IsDisposed));
         Assert.Equal(16, Assert.Single(seen.Select(static one => one.Task.IdempotencyKey).Distinct()).Length);
