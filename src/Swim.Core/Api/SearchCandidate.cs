@@ -60,6 +60,8 @@ internal readonly record struct SearchCandidate(
 
     public bool Matches(TextMatcher text)
     {
+        if (SensitivePaths.Length == 0 && !text.MayBeInJson(Input.Span) && !text.MayBeInJson(Headers.Span))
+            return text.Matches(Name, Key, Labels, "", "");
         var input = MaskInput();
         var summary = InputSummary.Of(input);
         return text.Matches(Name, Key, Labels, summary, SearchableValues.Of(input, Headers.Span, summary));

@@ -264,6 +264,10 @@ internal sealed partial class WorkflowCells
         return Resources.LastSubmission.Value;
     }
 
+    // Returns the encoded submission if that contains the key, the headers and the whole input. Otherwise, returns an empty span.
+    internal ReadOnlySpan<byte> PeekInlineSubmission(Span<byte> buffer) =>
+        _extras?.Original is null && !MayHave(CellKind.Chunk) ? _cells.PayloadOf(CellKind.Definition, buffer) : default;
+
     // Returns the first part of a blob, which is enough to determine a definition's language level.
     internal ReadOnlyMemory<byte>? FirstChunkOf(Blob blob) =>
         blob.ChunkCount == 0 ? BytesOf(blob) : Find(CellKind.Chunk, blob.KeyOf(0))?.Payload;

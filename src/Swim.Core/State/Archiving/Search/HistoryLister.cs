@@ -194,9 +194,10 @@ internal sealed class HistoryLister(
         foreach (var file in searchResult.DamagedFiles) jobs.OnDamaged(file);
         if (searchResult.Workflows is not { } archived) return null;
         var (missing, isFileMissing) = (inMemory.Missing.Clone(), store.History.IsFileMissing);
-        foreach (var bucket in served.Members
-            .Where(candidate => isFileMissing || searchResult.DamagedFiles.Any(file => file.Table!.Buckets.Contains(candidate))))
-            missing.Add(bucket);
+        var unreadable = isFileMissing
+            ? served.Members
+            : searchResult.DamagedFiles.SelectMany(file => served.Members.Where(bucket => file.Table!.Buckets.Contains(bucket)));
+        foreach (var bucket in unreadable) missing.Add(bucket);
 
         // A summary's `Place` is its position in the list, which is unique for each workflow.
         var merged = inMemory.Workflows.Concat(archived).DistinctBy(static workflow => workflow.Place)

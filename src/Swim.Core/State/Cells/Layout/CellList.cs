@@ -52,6 +52,11 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
     public HlcTimestamp? TimestampOf(CellKind kind) =>
         Locate(kind, default) is { IsFound: true } position ? _pages[Segments[position.Segment].Rows[position.Index]].Timestamp : null;
 
+    /// <summary>Returns the payload of that cell as <see cref="CellPages.PayloadAt"/> does, or an empty span if there is none.</summary>
+    public ReadOnlySpan<byte> PayloadOf(CellKind kind, Span<byte> buffer) => Locate(kind, default) is { IsFound: true } position
+        ? _pages.PayloadAt(Segments[position.Segment].Rows[position.Index], buffer)
+        : default;
+
     /// <summary>
     /// Returns false if the list certainly has no cell of that kind. This avoids most searches, because a workflow has few kinds and is
     /// asked for many.

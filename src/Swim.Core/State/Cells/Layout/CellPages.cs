@@ -37,6 +37,11 @@ internal sealed class CellPages(CellPagePool pool)
     /// <summary>Creates a cell object from a row.</summary>
     public Cell CellAt(int row, WorkflowId workflow) => this[row].ToCell(workflow, PayloadOf(in this[row]));
 
+    /// <summary>Returns a row's payload without allocating. The buffer must have <see cref="PayloadDelta.LengthMax"/> bytes.</summary>
+    public ReadOnlySpan<byte> PayloadAt(int row, Span<byte> buffer) => this[row].Template == 0
+        ? BytesOf(in this[row])
+        : PayloadDelta.Decode(BytesOf(in this[row]), pool.Templates[this[row].Kind, this[row].Template], buffer);
+
     /// <summary>
     /// Stores a cell in a free row, and returns the row's number. If <paramref name="mayUseTemplate"/> is true, the payload may be stored
     /// as a difference from a template.

@@ -52,7 +52,15 @@ internal static class PayloadDelta
     public static byte[] Decode(ReadOnlySpan<byte> delta, ReadOnlySpan<byte> template)
     {
         var payload = new byte[PayloadLengthOf(delta)];
-        for (var rest = payload.AsSpan(); !delta.IsEmpty; delta = delta[(delta[0] + StepOverheadBytes)..])
+        Decode(delta, template, payload);
+        return payload;
+    }
+
+    /// <summary>Reconstructs the payload at the start of a buffer, and returns that part.</summary>
+    public static Span<byte> Decode(ReadOnlySpan<byte> delta, ReadOnlySpan<byte> template, Span<byte> buffer)
+    {
+        var rest = buffer;
+        for (; !delta.IsEmpty; delta = delta[(delta[0] + StepOverheadBytes)..])
         {
             var (start, length) = CopyRangeOf(delta);
             delta.Slice(1, delta[0]).CopyTo(rest);
@@ -60,7 +68,7 @@ internal static class PayloadDelta
             rest = rest[(delta[0] + length)..];
         }
 
-        return payload;
+        return buffer[..^rest.Length];
     }
 
     /// <summary>Returns the length of the payload that a delta encodes.</summary>

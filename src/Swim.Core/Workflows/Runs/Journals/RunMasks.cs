@@ -20,6 +20,8 @@ internal static class RunMasks
 
     private const int DescendantsMax = 1_024;
 
+    private static ReadOnlySpan<byte> QuotedHeader => "\"swim-sensitive\""u8;
+
     /// <summary>
     /// Returns a mask for JSON that knows no values yet, or null if nothing is marked. It doesn't find copies of the run's other values.
     /// <paramref name="headers"/> are those of a signal, if one is shown.
@@ -100,8 +102,12 @@ internal static class RunMasks
         return paths;
     }
 
+    /// <summary>Returns false if <see cref="PathsOf"/> is certainly empty, without decoding the workflow's submission.</summary>
+    public static bool MayHavePaths(WorkflowCells cells, ReadOnlySpan<byte> submission) => cells.Lineage is not null
+        || cells.HasCommittedEntry || cells.OwningBucket!.Resources.Marks?.Current.Count > 0 || submission.IndexOf(QuotedHeader) >= 0;
+
     /// <summary>Returns the sensitive paths in encoded headers.</summary>
-    public static string PathsIn(ReadOnlyMemory<byte> headers) => headers.Span.IndexOf("\"swim-sensitive\""u8) < 0
+    public static string PathsIn(ReadOnlyMemory<byte> headers) => headers.Span.IndexOf(QuotedHeader) < 0
         ? ""
         : JsonDocumentReader.Read(headers.Span).Root?.Members
             .Where(static header => header.Name == SensitivePaths.Header).Select(static header => header.Value.Value)
