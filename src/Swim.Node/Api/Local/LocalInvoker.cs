@@ -72,8 +72,9 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
             V1.EnqueueJobsRequest batch when batch.Jobs.All(IsEligible) =>
                 new DirectCall(this, method.FullName, options) { Size = batch.CalculateSize() }
                     .Start(Workflows.EnqueueJobs, batch, waitMs: 0),
-            V1.SubmitWorkflowRequest submit when method.Name == nameof(WorkflowsService.SubmitWorkflow) && DirectCall.IsEligible(submit) =>
-                new DirectCall(this, method.FullName, options).Start(Workflows.SubmitWorkflow, submit, submit.WaitMs),
+            V1.SubmitWorkflowRequest submit when method.Name == nameof(WorkflowsService.SubmitWorkflow) && IsEligible(submit) =>
+                new DirectCall(this, method.FullName, options) { Size = submit.InputJson.Length }
+                    .Start(Workflows.SubmitWorkflow, submit, submit.WaitMs),
             V1.SubmitWorkflowsRequest batch when batch.Entries.All(DirectCall.IsEligible) =>
                 new DirectCall(this, method.FullName, options) { Size = batch.CalculateSize() }
                     .Start(Workflows.SubmitWorkflows, batch, waitMs: 0),
@@ -103,6 +104,10 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
     // A job's arguments can have any size and content, because the node converts them to UTF-8 exactly as serialization would.
     private static bool IsEligible(V1.EnqueueJobRequest job) =>
         DirectCall.IsEligible(job.ArgumentsJson.Length <= InlineArgumentsMax ? job : new V1.EnqueueJobRequest(job) { ArgumentsJson = "" });
+
+    // The same holds for a workflow's input.
+    private static bool IsEligible(V1.SubmitWorkflowRequest submit) => DirectCall.IsEligible(
+        submit.InputJson.Length <= InlineArgumentsMax ? submit : new V1.SubmitWorkflowRequest(submit) { InputJson = "" });
 
     private static NotSupportedException NotUsed(IMethod method) => new($"The client does not call {method.Name} in this way.");
 
