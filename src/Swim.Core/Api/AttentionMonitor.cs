@@ -62,11 +62,11 @@ internal sealed class AttentionMonitor(
     {
         var (visited, tasksBefore) = (0, scan.Finder.TasksSeen);
         scan.Steps++;
-        foreach (var (position, run) in runs.After(scan.Reached))
+        foreach (var run in runs.After(scan.Reached))
         {
             if (run.Cells.Lineage is null && turn.Plans(run.Cells) && run.Summary is { } summary)
                 scan.Counts.Add(scan.Finder.Of(run.Cells, summary, out var stuck), stuck);
-            scan.Reached = position;
+            scan.Reached = run.Place;
             if (++visited + scan.Finder.TasksSeen - tasksBefore >= WorkPerStep) return false;
         }
 

@@ -58,6 +58,9 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
     /// <summary>The total number of tasks in the open workflows that were examined.</summary>
     public long TasksSeen { get; private set; }
 
+    /// <summary>True if a member had left the cluster when this was first asked. Only then can a workflow be stranded.</summary>
+    public bool HasAnyMemberLeft => _hasAnyMemberLeft ??= turn.Placement.LeftMembers.Any();
+
     /// <summary>Returns the concerns that follow from a workflow's summary alone, which are all that an archived one can have.</summary>
     public static Concerns OfState(WorkflowState state, RunFacts? facts) =>
         (state is WorkflowState.Failed or WorkflowState.Partial ? Concerns.Failed : Concerns.None)
@@ -120,7 +123,7 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
         return concerns;
     }
 
-    private bool IsStranded(WorkflowCells cells) => (_hasAnyMemberLeft ??= turn.Placement.LeftMembers.Any())
+    private bool IsStranded(WorkflowCells cells) => HasAnyMemberLeft
         && HoldReasons.Of(cells) == HoldReason.None && StrandedWorkflows.IsStranded(cells, turn.Placement);
 
     private RunFailure? DescribeBlock(WorkflowCells listed)

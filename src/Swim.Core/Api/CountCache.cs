@@ -67,7 +67,8 @@ internal sealed class CountCache(CountCache.Subject subject)
     }
 
     /// <summary>Everything besides the runs that a count depends on. The marks decide how error messages are masked.</summary>
-    internal readonly record struct Subject(string Namespace, LabelQuery? Labels, string Buckets, ulong MarksFingerprint);
+    internal readonly record struct Subject(
+        string Namespace, LabelQuery? Labels, string Buckets, ulong MarksFingerprint, bool HasAnyMemberLeft);
 
     /// <summary>Consecutive runs in list order.</summary>
     internal sealed class Segment(ListPlace first, OverviewTally tally)

@@ -102,7 +102,14 @@ internal sealed class OverviewScan(
 
     protected override bool MayUseCache => !heldWork.HasStuck;
 
-    protected override long? StableUntilMs(DerivedRun run, RunSummary summary) => summary.Outcome.IsTerminal() ? long.MaxValue : null;
+    protected override long? StableUntilMs(DerivedRun run, RunSummary summary)
+    {
+        if (summary.Outcome.IsTerminal()) return long.MaxValue;
+        // A scheduled job has no concern before it is due, unless its parent fails or its owners leave.
+        return run.IdleActivityAt(NowMs) is (RunActivity.Scheduled, var dueMs) && !run.Cells.AwaitsParent && !finder.HasAnyMemberLeft
+            ? dueMs
+            : null;
+    }
 
     protected override void Add(OverviewTally target, DerivedRun run, RunSummary summary) => target.Add(
         run.Created.PhysicalMs, summary, RunMasks.Hide(run.Cells, run.Failure), finder.Of(run.Cells, summary),

@@ -7,9 +7,9 @@ using Swim.Core.State;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Builds and caches this owner's part of the dashboard's overview. Building a part examines every unfinished workflow, so the part is
-/// cached for a time that grows with their number. However many dashboards are open, they then take only a small, fixed share of the state
-/// loop's time. Counts by label are always current, because they needn't examine waiting workflows either.
+/// Builds and caches this owner's part of the dashboard's overview. Building a part examines every unfinished workflow except scheduled
+/// jobs, so the part is cached for a time that grows with their number. However many dashboards are open, they then take only a small,
+/// fixed share of the state loop's time. Counts by label are always current, because they needn't examine waiting workflows either.
 /// </summary>
 internal sealed class OverviewCache(
     TurnContext turn, CellStore store, CountCacheTable counts, WorkflowLister lister, SlotOfferTable offers, JournalAgreement agreement,
@@ -31,10 +31,11 @@ internal sealed class OverviewCache(
     public CountScan BeginScan(OverviewCommand command, BucketSet served)
     {
         var buckets = Convert.ToBase64String(served.Bytes);
-        var cache = counts.GetOrAdd(new(command.Namespace, command.Labels, buckets, store.System.Marks.Current.Fingerprint));
+        var subject = new CountCache.Subject(command.Namespace, command.Labels, buckets, store.System.Marks.Current.Fingerprint, false);
         var tally = new OverviewTally(turn.Now.WallMs, command.Labels);
-        if (command.Labels is { } labels) return new LabelScan(turn, cache, served, tally, labels, lister);
+        if (command.Labels is { } labels) return new LabelScan(turn, counts.GetOrAdd(subject), served, tally, labels, lister);
         var finder = new ConcernFinder(turn, offers, agreement, heldWork) { OnWaiting = tally.AddWaiting };
+        var cache = counts.GetOrAdd(subject with { HasAnyMemberLeft = finder.HasAnyMemberLeft });
         return new OverviewScan(turn, cache, served, tally, finder, heldWork);
     }
 

@@ -34,7 +34,7 @@ internal sealed class OverviewTally(long nowMs, LabelQuery? labels)
     /// <summary>Creates a tally for some of the workflows, which can be added to this one, and to those of later requests.</summary>
     public OverviewTally CreateEmpty() => new(nowMs, labels);
 
-    /// <summary>Adds a tally of finished workflows, or of counts by label. It may have been created in an earlier slot.</summary>
+    /// <summary>Adds a tally in which no task is ready, or one by label. It may have been created in an earlier slot.</summary>
     public void Add(OverviewTally other)
     {
         if (Labels is not null)
@@ -54,6 +54,7 @@ internal sealed class OverviewTally(long nowMs, LabelQuery? labels)
             _failed[to] += other._failed[from];
         }
 
+        for (var at = 0; at < RunBrief.ActivityCount; at++) _countByActivity[at] += other._countByActivity[at];
         for (var bit = 0; bit < ConcernBits; bit++) _countByConcern[bit] += other._countByConcern[bit];
         foreach (var (count, latest, endedMs) in other._failures.Values) AddFailure(latest, endedMs, count);
         foreach (var name in other._namespaces) AddNamespace(name);

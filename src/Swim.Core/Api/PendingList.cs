@@ -67,12 +67,13 @@ internal sealed class PendingList(long commandId, PageCommand list, long startTi
     {
         if (!_outstanding.TryGetValue(request, out var partRequest) || partRequest.Node != from) return false;
         _outstanding.Remove(request);
-        var all = _page.Concat(reply.Entries.Where(entry => entry.Place > list.After))
-            .DistinctBy(static entry => entry.Place).OrderBy(static entry => entry.Place).ToList();
+        var entries = _page.Concat(reply.Entries.Where(entry => entry.Place > list.After)).DistinctBy(static entry => entry.Place);
+        List<ListEntry> all =
+            [.. list is ListCommand { IsByDueTime: true } ? entries.OrderBy(DuePlace.Of) : entries.OrderBy(static entry => entry.Place)];
         _hasMore |= reply.HasMore || all.Count > list.Limit;
         _page = [.. all.Take(list.Limit)];
         _searchedTo = ListPlace.FirstOf(_searchedTo, reply.SearchedTo);
-        RequestAgain(partRequest.AssignedBuckets.Members.Where(reply.Missing.Contains));
+        RequestAgain(reply.Missing.Members.Where(partRequest.AssignedBuckets.Contains));
         return true;
     }
 

@@ -11,6 +11,9 @@ internal interface IRunScan
     /// <summary>Processes the next run in list order. Returns false if the scan needs no more runs.</summary>
     bool Visit(ListPlace position, DerivedRun run);
 
+    /// <summary>Returns true if visiting the run would do nothing. It doesn't read the run's cells, which is much of a visit.</summary>
+    bool Ignores(DerivedRun run) => false;
+
     /// <summary>
     /// Processes several runs at once, starting at this position. Returns the position of the last one, and the work in visits. Returns
     /// null if the run must be visited instead.
@@ -93,16 +96,20 @@ internal sealed class RunScanner(TurnContext turn, CellStore store, RunTable run
 
     private ListPlace? VisitUntilSkip(IRunScan scan, ListPlace after, ref int remaining)
     {
-        foreach (var (position, run) in runs.After(after))
+        foreach (var run in runs.After(after))
         {
-            if (scan.TrySkip(position) is var (last, work))
+            if (!scan.Ignores(run))
             {
-                remaining -= work;
-                return last;
+                if (scan.TrySkip(run.Place) is var (last, work))
+                {
+                    remaining -= work;
+                    return last;
+                }
+
+                if (!scan.Visit(run.Place, run)) break;
             }
 
-            if (!scan.Visit(position, run)) break;
-            if (--remaining == 0) return position;
+            if (--remaining == 0) return run.Place;
         }
 
         return null;

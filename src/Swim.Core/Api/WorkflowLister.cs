@@ -59,19 +59,29 @@ internal sealed class WorkflowLister(
         select (position, DerivedRun.Of(cells));
 
     // Returns null for a run that doesn't match the list's filters.
-    private WorkflowSummary? RowOf(ListCommand list, ListPlace position, DerivedRun run, ConcernFinder finder)
+    private DueActivity? ActivityIfListed(ListCommand list, ListPlace position, DerivedRun run, ConcernFinder finder)
     {
         if (run.Summary is not { } summary || !Matches(list, position, run.Cells, summary)) return null;
         if (list.Focus is { } focus && !Matches(focus, run.Cells, summary, finder)) return null;
         if (list.Key.Length > 0 && !list.MatchesKey(position.Id, run.Cells.PeekSubmission()!.Key)) return null;
         var activity = ActivityOf(run.Cells, summary);
-        if (!list.Matches(activity.Activity) || !list.Due.Matches(activity.DueMs)) return null;
+        return list.Matches(activity.Activity) && list.Due.Matches(activity.DueMs) ? activity : null;
+    }
+
+    private WorkflowSummary RowOf(ListCommand list, ListPlace position, DerivedRun run, DueActivity activity, ConcernFinder finder)
+    {
+        var summary = run.Summary!;
         var row = BuildRow(position, run.Cells, summary, list.MergedSinceUnixMs >= 0) with
         {
             Brief = RunBriefs.Of(run.Cells, activity, list.WithDetails),
         };
         return list.WithDetails ? row with { Details = finder.DetailsOf(run.Cells, summary) } : row;
     }
+
+    // An idle job that is due may be held, and then counts as waiting.
+    private bool IsUnlistedIdleJob(ListCommand list, DerivedRun run) => run.IdleActivityAt(turn.Now.WallMs) is { Activity: var activity }
+        && (!list.Matches(run.Summary!.Outcome) || (run.Summary.Facts?.IsPaused != true && list.Search?.OnlyPaused == true)
+            || !(list.Matches(activity) || (activity == RunActivity.Queued && list.Matches(RunActivity.Waiting))));
 
     private static bool Matches(RunFocus focus, WorkflowCells cells, RunSummary run, ConcernFinder finder) =>
         // `Matches(null)` is true if the focus doesn't filter by failure, which avoids computing the failure.
@@ -127,18 +137,46 @@ internal sealed class WorkflowLister(
     internal sealed class Page(WorkflowLister lister, ListCommand list, BucketSet served, BucketSet missing, ConcernFinder finder)
         : IRunScan
     {
-        private readonly List<WorkflowSummary> _rows = [];
+        // For a list by due time, the earliest runs of the current step. The latest of them comes first, so that it can be replaced.
+        private readonly PriorityQueue<(DerivedRun Run, DueActivity Activity), DuePlace> _earliest =
+            new(Comparer<DuePlace>.Create(static (left, right) => right.CompareTo(left)));
+
+        private List<WorkflowSummary> _rows = [];
         private bool _hasMore;
 
-        public Listed Result => new(_rows, _hasMore, missing);
+        public Listed Result
+        {
+            get
+            {
+                OnStepEnded();
+                return new(_rows, _hasMore, missing);
+            }
+        }
+
+        public bool Ignores(DerivedRun run) => !(run.Created.PhysicalMs < list.Search?.SinceUnixMs) && lister.IsUnlistedIdleJob(list, run);
 
         public bool Visit(ListPlace position, DerivedRun run)
         {
             if (position.Created.PhysicalMs < list.Search?.SinceUnixMs) return false;
-            if (!served.Contains(run.Cells.Bucket) || lister.RowOf(list, position, run, finder) is not { } row) return true;
+            if (!served.Contains(run.Cells.Bucket) || lister.ActivityIfListed(list, position, run, finder) is not { } activity) return true;
+            if (list.IsByDueTime)
+            {
+                if (_earliest.Count < list.Limit) _earliest.Enqueue((run, activity), new(activity.DueMs, position));
+                else _earliest.EnqueueDequeue((run, activity), new(activity.DueMs, position));
+                return true;
+            }
+
             _hasMore = _rows.Count == list.Limit;
-            if (!_hasMore) _rows.Add(row);
+            if (!_hasMore) _rows.Add(lister.RowOf(list, position, run, activity, finder));
             return !_hasMore;
+        }
+
+        // The rows are built before their runs can change.
+        public void OnStepEnded()
+        {
+            if (_earliest.Count == 0) return;
+            while (_earliest.TryDequeue(out var next, out var at)) _rows.Add(lister.RowOf(list, at.Place, next.Run, next.Activity, finder));
+            _rows = [.. _rows.OrderBy(DuePlace.Of).Take(list.Limit)];
         }
     }
 }

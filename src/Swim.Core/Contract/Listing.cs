@@ -37,6 +37,14 @@ internal readonly record struct ListPlace(HlcTimestamp Created, WorkflowId Id) :
     public static bool operator >=(ListPlace left, ListPlace right) => left.CompareTo(right) >= 0;
 }
 
+/// <summary>A position in a list by due time. The earliest workflow comes first, and the older of two breaks a tie.</summary>
+internal readonly record struct DuePlace(long DueMs, ListPlace Place) : IComparable<DuePlace>
+{
+    public static DuePlace Of(ListEntry entry) => new((entry as WorkflowSummary)?.Brief?.DueUnixMs ?? 0, entry.Place);
+
+    public int CompareTo(DuePlace other) => DueMs != other.DueMs ? DueMs.CompareTo(other.DueMs) : other.Place.CompareTo(Place);
+}
+
 /// <summary>
 /// Reads a page of the workflows that match a set of filters. A client asks one node for all buckets, and that node asks each other node
 /// for the buckets that it should cover. The reply is <c>Listed</c>.
@@ -101,6 +109,12 @@ internal sealed record ListCommand(
     /// owner examines a limited number of workflows per request, and reports how far it got in <see cref="PageReply.SearchedTo"/>.
     /// </summary>
     internal string Text { get; init; } = "";
+
+    /// <summary>
+    /// True to return only the first workflows in the order of <see cref="DuePlace"/>. Such a list has no further pages. It requires
+    /// <see cref="Activities"/> and level 7.
+    /// </summary>
+    internal bool IsByDueTime { get; init; }
 
     internal override PageReply PageOf(IEnumerable<ListEntry> entries, bool hasMore, BucketSet missing) =>
         new Listed([.. entries.OfType<WorkflowSummary>()], hasMore, missing);

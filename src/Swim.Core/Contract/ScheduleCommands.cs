@@ -188,6 +188,9 @@ internal sealed record ListSchedulesCommand(string Namespace, ListPlace After, i
     /// <summary>If not empty, selects the schedules that this application has declared, in every namespace. It requires level 7.</summary>
     internal string DeclaredBy { get; init; } = "";
 
+    /// <summary>If not empty, selects the schedules that call this tool. Their views have only the name and who has saved them.</summary>
+    internal string NamesOfTool { get; init; } = "";
+
     internal override PageReply PageOf(IEnumerable<ListEntry> entries, bool hasMore, BucketSet missing) =>
         new SchedulesListed([.. entries.OfType<ListedSchedule>()], hasMore, missing);
 }

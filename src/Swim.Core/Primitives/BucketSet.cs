@@ -22,7 +22,17 @@ internal sealed class BucketSet
     public ReadOnlySpan<byte> Bytes => _bits;
 
     /// <summary>The buckets in the set, in ascending order.</summary>
-    public IEnumerable<int> Members => Enumerable.Range(0, Buckets.Count).Where(Contains);
+    public IEnumerable<int> Members
+    {
+        get
+        {
+            for (var bucket = 0; bucket < Buckets.Count; bucket++)
+            {
+                if (_bits[bucket >> 3] == 0) bucket |= 7;
+                else if (Contains(bucket)) yield return bucket;
+            }
+        }
+    }
 
     /// <summary>Creates a set that contains every bucket.</summary>
     public static BucketSet All()

@@ -34,6 +34,8 @@ internal static class ListMapping
             throw ApiErrors.Invalid("id_prefix must be at most 32 hexadecimal digits.");
         var limit = request.PageSize == 0 ? PageSizeDefault : request.PageSize;
         RequestText.Check("key", request.Key);
+        if (request is { SortByDue: true } and not { Activities.Count: > 0, PageToken: "", Search: "" })
+            throw ApiErrors.Invalid("sort_by_due needs activities, and can't be combined with page_token or search.");
         // A key doesn't narrow down the buckets, because a continuation is stored in its parent's bucket.
         var buckets = BucketsOf(idPrefix);
         return new ListCommand(
@@ -47,6 +49,7 @@ internal static class ListMapping
             Finished = FilterOf("finished", request.FinishedSinceUnixMs, request.FinishedUntilUnixMs),
             Due = FilterOf("due", request.DueSinceUnixMs, request.DueUntilUnixMs),
             Text = TextOf(request.Search),
+            IsByDueTime = request.SortByDue,
         };
     }
 
@@ -94,7 +97,8 @@ internal static class ListMapping
         {
             Incomplete = !listed.Missing.IsEmpty,
             BucketsUnreachable = listed.Missing.Count,
-            NextPageToken = NextPageTokenOf(listed),
+            NextPageToken = list.IsByDueTime ? "" : NextPageTokenOf(listed),
+            SortedByDue = list.IsByDueTime,
             FilteredByTime = list.Finished.IsSet || list.Due.IsSet,
             FilteredBySearch = list.Text.Length > 0,
             SearchedToUnixMs = listed.SearchedTo is { } position ? Math.Max(1, position.Created.PhysicalMs) : 0,

@@ -92,6 +92,10 @@ internal static class ScheduleMapping
         Warnings = { CronDialects.WarningsOf(view.Timing.Cron, OccurrencesOf(view.Timing, nowMs).Any()) },
     };
 
+    /// <summary>Converts an entry of a list. It has no cron expression if the request asked only for names.</summary>
+    public static Schedule ToListedProto(ScheduleView view, long nowMs) =>
+        view.Timing.Cron.Length > 0 ? ToProto(view, nowMs) : new() { Namespace = view.Namespace, Name = view.Name, SavedBy = view.SavedBy };
+
     /// <summary>Returns the names of the headers that were added, removed or given another value.</summary>
     public static IEnumerable<string> ChangedHeaders(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after)
     {

@@ -49,9 +49,14 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         return await SendAndConvertAsync(command, context).ConfigureAwait(false);
     }
 
-    public override Task<Schedule> GetSchedule(ScheduleRequest request, ServerCallContext context) =>
-        SendAndConvertAsync(
-            CommandOf(request.Namespace, request.Name, ScheduleAction.Get, context) with { WithDocument = request.WithDocument }, context);
+    public override async Task<Schedule> GetSchedule(ScheduleRequest request, ServerCallContext context)
+    {
+        var get = CommandOf(request.Namespace, request.Name, ScheduleAction.Get, context) with { WithDocument = request.WithDocument };
+        var reply = await _core.SendAsync<Reply>(get, context).ConfigureAwait(false);
+        return request.IfExists && reply is Refused { Code: SwimErrorCodes.ScheduleNotFound }
+            ? new Schedule()
+            : ToProto(get, _core.Require<ScheduleShown>(reply, context), context);
+    }
 
     // The core can't parse cron expressions. This node validates the new one, and the owner checks that its dialect still applies.
     public override async Task<Schedule> SetScheduleCron(SetScheduleCronRequest request, ServerCallContext context)
@@ -93,19 +98,21 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         RequestText.Check("name_contains", request.NameContains);
         var page = new ListWorkflowsRequest { PageSize = request.PageSize, PageToken = request.PageToken };
         RequestText.Check("declared_by", request.DeclaredBy);
+        if (!WorkerTool.Is(request.NamesOfTool)) RequestText.Check("names_of_tool", request.NamesOfTool);
         var declaredBy = node.ClusterLevel >= ClusterVersion.V7 ? request.DeclaredBy : "";
         var command = ListMapping.FromProto(page, declaredBy.Length > 0 ? "default" : RequestText.NamespaceOf(request.Namespace, context));
         var list = new ListSchedulesCommand(command.Namespace, command.After, command.Limit, command.Buckets)
         {
             NamePart = request.NameContains,
             DeclaredBy = declaredBy,
+            NamesOfTool = request.NamesOfTool,
         };
         var listed = await _core.SendAsync<SchedulesListed>(list, context).ConfigureAwait(false);
         var visible = listed.Schedules.Where(
             entry => declaredBy.Length == 0 || ApiCall.Of(context)?.Grants.Covers(entry.View.Namespace) != false);
         return new ListSchedulesResponse
         {
-            Schedules = { visible.Select(entry => ScheduleMapping.ToProto(entry.View, NowMs)) },
+            Schedules = { visible.Select(entry => ScheduleMapping.ToListedProto(entry.View, NowMs)) },
             NextPageToken = ListMapping.NextPageTokenOf(listed),
             Incomplete = !listed.Missing.IsEmpty,
             FilteredByName = list.NamePart.Length > 0,
@@ -183,9 +190,11 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         }
     }
 
-    private async Task<Schedule> SendAndConvertAsync(ScheduleCommand command, ServerCallContext context)
+    private async Task<Schedule> SendAndConvertAsync(ScheduleCommand command, ServerCallContext context) =>
+        ToProto(command, await _core.SendAsync<ScheduleShown>(command, context).ConfigureAwait(false), context);
+
+    private Schedule ToProto(ScheduleCommand command, ScheduleShown reply, ServerCallContext context)
     {
-        var reply = await _core.SendAsync<ScheduleShown>(command, context).ConfigureAwait(false);
         var schedule = reply.View is { } view ? ScheduleMapping.ToProto(view, NowMs) : new Schedule { Name = command.Name };
         schedule.Replicated = reply.Acked >= Core.Contract.AckLevel.K;
         schedule.DocumentJson = Encoding.UTF8.GetString(reply.Definition.Span);

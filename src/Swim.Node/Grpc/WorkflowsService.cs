@@ -307,6 +307,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     public override async Task<ListWorkflowsResponse> ListWorkflows(ListWorkflowsRequest request, ServerCallContext context)
     {
         var command = ListMapping.FromProto(request, NamespaceOf(request.Namespace, context));
+        if (node.ClusterLevel < ClusterVersion.V7) command = command with { IsByDueTime = false };
         return ListMapping.ToProto(await ListCalls.ReadPageAsync(node, _core, command, context).ConfigureAwait(false), command);
     }
 

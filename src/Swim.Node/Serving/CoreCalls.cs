@@ -49,14 +49,7 @@ internal sealed class CoreCalls(IApiNode node)
             var pending = lease is null ? node.SendAsync(command, cancel) : node.ReadAsync(command, lease, cancel);
             var result = await pending.ConfigureAwait(false);
             if (result is Submitted submitted) await EnsureSafeToAcknowledgeAsync(command, submitted, cancel).ConfigureAwait(false);
-            return result switch
-            {
-                T reply => reply,
-                Refused { Code: Denial.ForbiddenCode } refused when ApiCall.Of(context) is { } call =>
-                    throw call.Deny(Denial.Forbidden(refused.Message)),
-                Refused refused => throw ApiErrors.Of(refused),
-                _ => throw NotAccepted(node),
-            };
+            return Require<T>(result, context);
         }
         catch (OperationCanceledException)
         {
@@ -67,6 +60,16 @@ internal sealed class CoreCalls(IApiNode node)
             if (transfer is null) lease?.Close();
         }
     }
+
+    /// <summary>Returns a reply of the expected type, and throws the API error for any other.</summary>
+    public T Require<T>(Reply? result, ServerCallContext context) where T : Reply => result switch
+    {
+        T reply => reply,
+        Refused { Code: Denial.ForbiddenCode } refused when ApiCall.Of(context) is { } call =>
+            throw call.Deny(Denial.Forbidden(refused.Message)),
+        Refused refused => throw ApiErrors.Of(refused),
+        _ => throw NotAccepted(node),
+    };
 
     // `NodeParts` is a real running node, which can give a more specific reason why it has not joined.
     private string DescribeNotJoined()

@@ -141,6 +141,8 @@ internal static class PeerSamples
         }),
         new Forward(1, new ListCommand("a", ListPlace.Start, 9, 0, "", "", BucketSet.All()) { Finished = new(1, 2), Due = new(3, 4) }),
         new Forward(1, new ListSchedulesCommand("default", ListPlace.Start, 9, BucketSet.All()) { NamePart = "report" }),
+        new Forward(1, new ListSchedulesCommand("default", ListPlace.Start, 9, BucketSet.All()) { NamesOfTool = "a:b" }),
+        new Forward(1, new ListCommand("a", ListPlace.Start, 9, 0, "", "", BucketSet.All()) { Activities = 6, IsByDueTime = true }),
         new Forward(1, new ScheduleCommand("default", "s", ScheduleAction.SetCron) { Timing = new("@daily"), ExpectedDialect = "" }),
         new ForwardAnswer(1, new ScheduleShown(
             new("s", "w", new("@daily"), false, default, default, "", "") { LastRun = new(Workflow, 5, default) }, AckLevel.K)),

@@ -78,6 +78,8 @@ public sealed class CachedCountTests
         var parts = Assert.IsType<Overview>(cluster.Ask(1, Statistics)).Parts;
         Assert.Equal(succeeded, parts.SelectMany(static part => part.Slots).Sum(static slot => slot.Succeeded));
         Assert.Equal(rows.Count(static row => !row.State.IsTerminal()), parts.Sum(static part => part.Slots[^1].Open));
+        foreach (var activity in new[] { RunActivity.Scheduled, RunActivity.Queued, RunActivity.Waiting })
+            Assert.Equal(rows.Count(row => row.Brief?.Activity == activity), parts.Sum(part => part.Activities[(int)activity]));
     }
 
     private List<WorkflowId> Submit(KernelCluster cluster, int count, params string[] documents)

@@ -76,7 +76,11 @@ internal static class ListCodec
         .Then(
             static list => list.Text.Length > 0,
             static (ref to, list) => to.Write(list.Text),
-            static (ref from, list) => list with { Text = from.ReadText(4 * ListCommand.TextLengthMax) });
+            static (ref from, list) => list with { Text = from.ReadText(4 * ListCommand.TextLengthMax) })
+        .Then(
+            static list => list.IsByDueTime,
+            static (ref to, list) => to.Write(list.IsByDueTime),
+            static (ref from, list) => list with { IsByDueTime = from.ReadBoolean() });
 
     public static WireForm<Listed> Page => new WireForm<Listed>(
         3,
@@ -97,6 +101,7 @@ internal static class ListCodec
         ? new ListCommand(list.Namespace, list.After, list.Limit, 0, list.NamePart, "", list.Buckets)
         {
             Search = new(list.DeclaredBy.Length > 0 ? [list.DeclaredBy] : []) { IsOfSchedules = true },
+            Key = list.NamesOfTool,
         }
         : command;
 
@@ -104,6 +109,7 @@ internal static class ListCodec
         ? new ListSchedulesCommand(list.Namespace, list.After, list.Limit, list.Buckets)
         {
             NamePart = list.NamePrefix,
+            NamesOfTool = list.Key,
             DeclaredBy = list.Search.Labels is [var application] ? application : "",
         }
         : command;

@@ -12,7 +12,17 @@ internal sealed class SilentMemberTracker(TurnContext turn)
     private readonly SortedDictionary<NodeId, (BucketSet Buckets, long DeadlineTicks)> _byMember = [];
 
     /// <summary>Returns true if a silent member has yet to deliver the bucket.</summary>
-    public bool Awaits(int bucket) => _byMember.Count > 0 && _byMember.Values.Any(entry => entry.Buckets.Contains(bucket));
+    public bool Awaits(int bucket)
+    {
+        // A list asks this for every bucket, so the usual case must not allocate.
+        if (_byMember.Count == 0) return false;
+        foreach (var entry in _byMember.Values)
+        {
+            if (entry.Buckets.Contains(bucket)) return true;
+        }
+
+        return false;
+    }
 
     public void Add(NodeId member, BucketSet buckets)
     {

@@ -31,6 +31,9 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
     /// <summary>The submission timestamp under which the <c>RunTable</c> has indexed the workflow.</summary>
     public HlcTimestamp Created { get; set; }
 
+    /// <summary>The run's position in list order.</summary>
+    public ListPlace Place => new(Created, cells.Id);
+
     /// <summary>True while the run is queued for the <c>RunTable</c> to update its indexes.</summary>
     public bool IsDirty { get; set; }
 
@@ -53,6 +56,9 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
 
     /// <summary>Returns true for an idle job that can't start until after the given time.</summary>
     public bool IsDueAfter(long unixMs) => _idleJob is { Activity: RunActivity.Scheduled or RunActivity.Retrying } && _dueMs > unixMs;
+
+    /// <summary>Returns what an idle job is doing at the given time, unless it is held. Returns null for any other run.</summary>
+    public DueActivity? IdleActivityAt(long nowMs) => _idleJob is null ? null : ActivitySummary.At(_idleJob, _dueMs, nowMs);
 
     /// <summary>Marks all tasks for replanning, without deriving their states now.</summary>
     public void TouchAll()

@@ -109,8 +109,13 @@ internal sealed class RunTable
     }
 
     /// <summary>Returns the runs that come after a position in list order, which is newest first.</summary>
-    public IEnumerable<(ListPlace Place, DerivedRun Run)> After(ListPlace place) => _byListOrder.From(new OrderEntry(place.Created, null))
-        .Select(static next => (Place: new ListPlace(next.Created, next.Run!.Cells.Id), next.Run)).SkipWhile(next => next.Place <= place);
+    public IEnumerable<DerivedRun> After(ListPlace place)
+    {
+        foreach (var (created, run) in _byListOrder.From(new OrderEntry(place.Created, null)))
+        {
+            if (created != place.Created || run!.Place > place) yield return run!;
+        }
+    }
 
     /// <summary>Does the periodic work: updates the indexes, and trims the finished runs that haven't changed for a whole period.</summary>
     public void OnTick(Now now)

@@ -14,7 +14,7 @@ internal sealed class ScheduleIndex(CellStore store)
 
     private static readonly ListPlace End = new(default, new WorkflowId(ulong.MaxValue, ulong.MaxValue));
 
-    private readonly SortedSet<(ulong Scope, ListPlace Place)> _ordered = [];
+    private readonly SortedSet<Key> _ordered = [];
     private readonly Dictionary<WorkflowId, Entry> _entries = [];
 
     // A change is reported before the schedule's cells are stored, so the schedule is indexed only when the next page is requested.
@@ -26,22 +26,22 @@ internal sealed class ScheduleIndex(CellStore store)
     {
         _changed.Remove(id);
         if (!_entries.Remove(id, out var entry)) return;
-        _ordered.Remove((StableHash.Of(entry.Namespace), entry.Place));
-        if (entry.DeclaredByLabel is { } label) _ordered.Remove((StableHash.Of(label), entry.Place));
+        _ordered.Remove(new(StableHash.Of(entry.Namespace), entry.Place, entry));
+        if (entry.DeclaredByLabel is { } label) _ordered.Remove(new(StableHash.Of(label), entry.Place, entry));
     }
 
-    /// <summary>Returns the positions of the schedules that the list selects.</summary>
-    public IEnumerable<ListPlace> Select(ListSchedulesCommand list)
+    /// <summary>Returns the schedules that the list selects.</summary>
+    public IEnumerable<Entry> Select(ListSchedulesCommand list)
     {
         foreach (var id in _changed.ToList()) Update(id);
         var label = list.DeclaredBy.Length > 0 ? DeclaredByPrefix + list.DeclaredBy : null;
         var scope = StableHash.Of(label ?? list.Namespace);
         return
-            from key in _ordered.GetViewBetween((scope, list.After), (scope, End))
-            let entry = _entries[key.Place.Id]
-            where key.Place > list.After && entry.Name.Contains(list.NamePart, StringComparison.OrdinalIgnoreCase)
+            from entry in _ordered.GetViewBetween(new(scope, list.After, null), new(scope, End, null)).Select(static key => key.Entry!)
+            where entry.Place > list.After && entry.Name.Contains(list.NamePart, StringComparison.OrdinalIgnoreCase)
+            where list.NamesOfTool.Length == 0 || entry.Tools.Contains(list.NamesOfTool)
             where label is null ? entry.Namespace == list.Namespace : entry.DeclaredByLabel == label
-            select key.Place;
+            select entry;
     }
 
     private void Update(WorkflowId id)
@@ -50,10 +50,18 @@ internal sealed class ScheduleIndex(CellStore store)
         if (store.Find(id) is not { Submission: { } head } cells || StoredSchedule.Of(cells) is not { } stored) return;
         var labels = cells.BytesOf(stored.Definition) is { } definition ? CanonicalWorkflow.LabelsOf(definition.Span) : [];
         var label = labels.FirstOrDefault(static text => text.StartsWith(DeclaredByPrefix, StringComparison.Ordinal));
-        var entry = _entries[id] = new Entry(head.Namespace, label, new ListPlace(cells.Created, id), stored.Name);
-        _ordered.Add((StableHash.Of(head.Namespace), entry.Place));
-        if (label is not null) _ordered.Add((StableHash.Of(label), entry.Place));
+        var entry = _entries[id] = new(head.Namespace, label, new ListPlace(cells.Created, id), stored.Name, stored.Tools, stored.By.Name);
+        _ordered.Add(new(StableHash.Of(head.Namespace), entry.Place, entry));
+        if (label is not null) _ordered.Add(new(StableHash.Of(label), entry.Place, entry));
     }
 
-    private readonly record struct Entry(string Namespace, string? DeclaredByLabel, ListPlace Place, string Name);
+    /// <summary>What a list can learn about a schedule without decoding it.</summary>
+    internal sealed record Entry(
+        string Namespace, string? DeclaredByLabel, ListPlace Place, string Name, IReadOnlyList<string> Tools, string SavedBy);
+
+    // A key without an entry is a bound of a search.
+    private readonly record struct Key(ulong Scope, ListPlace Place, Entry? Entry) : IComparable<Key>
+    {
+        public int CompareTo(Key other) => (Scope, Place).CompareTo((other.Scope, other.Place));
+    }
 }

@@ -15,6 +15,8 @@ internal sealed class ScheduleServer(
     TurnContext turn, CellStore store, RunWriter writes, ScheduleClock clock, DurabilityWaitTable waits, CommandRelay relay,
     PlannerRole plannerRole)
 {
+    private static readonly ScheduleTiming NoTiming = new("");
+
     /// <summary>Returns the reply, or null if the reply is sent later, for example once a change is durable.</summary>
     public Reply? Serve(CommandOrigin caller, ScheduleCommand command)
     {
@@ -43,11 +45,10 @@ internal sealed class ScheduleServer(
     public SchedulesListed List(ListSchedulesCommand list, BucketSet served, BucketSet missing)
     {
         var schedules = clock.Index.Select(list)
-            .Where(place => served.Contains(Buckets.BucketOf(place.Id.Place)))
-            .Select(place => ScheduleState.Of(turn, store, place.Id)).OfType<ScheduleState>()
+            .Where(entry => served.Contains(Buckets.BucketOf(entry.Place.Id.Place)))
+            .Select(entry => ToListed(entry, list)).OfType<ListedSchedule>()
             .Take(list.Limit + 1).ToList();
-        var page = schedules.Take(list.Limit).Select(schedule => ToListed(schedule, list.DeclaredBy.Length > 0 ? schedule.Namespace : ""));
-        return new SchedulesListed([.. page], schedules.Count > list.Limit, missing);
+        return new SchedulesListed([.. schedules.Take(list.Limit)], schedules.Count > list.Limit, missing);
     }
 
     private string SensitivePathsOf(StoredSchedule schedule, ReadOnlyMemory<byte> definition) => SensitivePaths.Union(
@@ -59,8 +60,6 @@ internal sealed class ScheduleServer(
             ? shown with { Definition = definition, Input = input, Sensitive = SensitivePathsOf(schedule.Stored, definition) }
             : null;
 
-    private static ListPlace PositionOf(ScheduleState schedule) => new(schedule.Cells.Created, schedule.Cells.Id);
-
     // Returns the options of the schedule that a command replaces, if their headers differ from the new ones. A read that has
     // options asks what a replacement would change.
     private SubmissionOptions? FindReplacedOptions(ScheduleCommand command)
@@ -71,10 +70,19 @@ internal sealed class ScheduleServer(
         return options.Headers.Span.SequenceEqual((command.Options?.Headers ?? default).Span) ? null : options;
     }
 
-    private ListedSchedule ToListed(ScheduleState schedule, string @namespace)
+    private ListedSchedule? ToListed(ScheduleIndex.Entry entry, ListSchedulesCommand list)
     {
+        var @namespace = list.DeclaredBy.Length > 0 ? entry.Namespace : "";
+        if (list.NamesOfTool.Length > 0)
+        {
+            return store.Find(entry.Place.Id) is { IsQuarantined: false } && DefinitionValue.IsPossibleName(entry.Name)
+                ? new(entry.Place, new(entry.Name, "", NoTiming, false, default, default, entry.SavedBy, "") { Namespace = @namespace })
+                : null;
+        }
+
+        if (ScheduleState.Of(turn, store, entry.Place.Id) is not { } schedule) return null;
         using var subjectScope = store.CurrentWork.BeginScope(new Subject(schedule.Cells.Id, schedule.Stored.Name));
-        return new ListedSchedule(PositionOf(schedule), clock.ViewOf(schedule) with { Namespace = @namespace });
+        return new ListedSchedule(new(schedule.Cells.Created, schedule.Cells.Id), clock.ViewOf(schedule) with { Namespace = @namespace });
     }
 
     // A run that counts for the overlap policy is recorded first, so that no occurrence starts without knowing about it. The reply waits

@@ -40,6 +40,15 @@ internal sealed class ActivitySummary
         _ => new() { _isRunning = job.Activity == RunActivity.Running },
     };
 
+    /// <summary>Returns the activity of an idle job at the given time, without creating its summary.</summary>
+    public static DueActivity At(IdleJob job, long dueMs, long nowMs) => job.Activity switch
+    {
+        RunActivity.Running => DueActivity.Running,
+        RunActivity.Queued or RunActivity.Retrying or RunActivity.Scheduled when dueMs != Never =>
+            new(dueMs <= nowMs ? RunActivity.Queued : job.Activity, dueMs),
+        _ => DueActivity.Waiting,
+    };
+
     public static ActivitySummary Of(WorkflowCells cells, RunState run)
     {
         var summary = new ActivitySummary();

@@ -15,7 +15,7 @@ internal readonly record struct TreeActivity(DueActivity Due, WorkflowCells Sour
     {
         if (!DerivedRun.Of(cells).IsOpen) return new(default, cells);
         var (best, isPaused) = (new TreeActivity(DueActivity.Waiting, cells), cells.IsPaused);
-        best = best.CombineWith(cells, nowMs, isPaused);
+        best = DerivedRun.Of(cells).IdleActivityAt(nowMs) is { } idle ? new(idle, cells) : best.CombineWith(cells, nowMs, isPaused);
         if (best.Due.Activity == RunActivity.Queued && HoldReasons.Of(cells) != HoldReason.None) return new(DueActivity.Waiting, cells);
 
         // An undo is a child workflow that runs a compensation. A saga is due if it has to roll back.
