@@ -99,6 +99,25 @@ internal sealed class ClusterJobs(SecureClient cluster, TransactionOutbox outbox
     public IEnumerable<WorkflowSummary> List(string? queue, IEnumerable<WorkflowActivity> activities) =>
         ListOpen(new() { Labels = { Filter(Tools.QueueLabel, queue) }, Activities = { activities } });
 
+    /// <summary>Lists at least the <paramref name="count"/> jobs with these activities that are due first.</summary>
+    /// <remarks>Of two jobs with the same due time, the newer comes first.</remarks>
+    /// <returns>The rows, and the due time up to which they reach. That is null if they are all the jobs.</returns>
+    public (List<WorkflowSummary> Rows, long? UntilMs) ListEarliest(string? queue, IEnumerable<WorkflowActivity> activities, int count)
+    {
+        var request = new ListWorkflowsRequest
+        {
+            Labels = { Filter(Tools.QueueLabel, queue) },
+            Activities = { activities },
+            States = { WorkflowState.Running },
+            SortByDue = count <= PageSize,
+            PageSize = Math.Min(count, PageSize),
+        };
+        var page = ReadPage(request);
+        if (page.SortedByDue) return ([.. page.Workflows.Reverse()], page.Workflows.Count == count ? page.Workflows[^1].DueUnixMs : null);
+        var rest = page.NextPageToken.Length == 0 ? [] : ListAll(new(request) { SortByDue = false, PageToken = page.NextPageToken });
+        return ([.. page.Workflows, .. rest], null);
+    }
+
     /// <summary>Lists the jobs that would be due if they weren't paused.</summary>
     public IEnumerable<WorkflowSummary> Paused(string? queue) =>
         ListOpen(new() { Labels = { Filter(Tools.QueueLabel, queue) }, Activities = { WorkflowActivity.Waiting }, Paused = true });
@@ -149,13 +168,19 @@ internal sealed class ClusterJobs(SecureClient cluster, TransactionOutbox outbox
         var request = new ListWorkflowsRequest(filter) { PageSize = filter.PageSize > 0 ? filter.PageSize : PageSize };
         do
         {
-            var page = cluster.Client.ListAsync(request).Block();
-            if (page.Incomplete) throw Incomplete("jobs");
-            Interlocked.Add(ref _rowsListed, page.Workflows.Count);
+            var page = ReadPage(request);
             foreach (var row in page.Workflows) yield return row;
             request = new(request) { PageToken = page.NextPageToken, PageSize = Math.Min(PageSize, 4 * request.PageSize) };
         }
         while (request.PageToken.Length > 0);
+    }
+
+    private ListWorkflowsResponse ReadPage(ListWorkflowsRequest request)
+    {
+        var page = cluster.Client.ListAsync(request).Block();
+        if (page.Incomplete) throw Incomplete("jobs");
+        Interlocked.Add(ref _rowsListed, page.Workflows.Count);
+        return page;
     }
 
     private bool Submit(Submission submission) => submission.StartAsync(cluster.Client, CancellationToken.None).Block().Acked >= AckLevel.K;

@@ -117,8 +117,7 @@ internal sealed class RecurringSchedules(SecureClient cluster, AllowList allowed
         }
     }
 
-    public List<string> ListIds() =>
-        [.. _store.List().Select(static entry => entry.Payload.Id).Union(_held.Keys).Where(id => !IsRemovalHeld(id))];
+    public List<string> ListIds() => [.. _store.ListIds().Union(_held.Keys).Where(id => !IsRemovalHeld(id))];
 
     public void Save(RecurringEntry entry)
     {

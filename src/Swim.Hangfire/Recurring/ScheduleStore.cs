@@ -16,6 +16,9 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed, Han
     private const string PlainPrefix = "hf:", HashedPrefix = "hf.";
     private const int ReadableLengthMax = 36, PageSize = 1_000, SimilarNamesMax = 32;
 
+    // The IDs behind the hashed names in the latest list. A name's ID never changes. The dictionary is replaced instead of changed.
+    private volatile Dictionary<string, string> _hashedIds = [];
+
     /// <summary>Returns the name of a recurring job's schedule. An ID that can't be part of a name is hashed.</summary>
     public static string NameOf(string id) => ScheduleSyntax.IsName(PlainPrefix + id)
         ? PlainPrefix + id
@@ -25,8 +28,8 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed, Han
     /// <summary>Returns a schedule if it calls that handler. Any submitter can choose a name, but not the adapter's handlers.</summary>
     public static Schedule? Get(SecureClient cluster, string name, string handler)
     {
-        if (cluster.Client.GetScheduleAsync(new() { Name = name, WithDocument = true }).BlockOrNull() is not { } schedule) return null;
-        if (!cluster.IsAuthenticated(schedule.SavedBy)) return null;
+        var schedule = cluster.Client.GetScheduleAsync(new() { Name = name, WithDocument = true, IfExists = true }).BlockOrNull();
+        if (schedule is not { Name.Length: > 0 } || !cluster.IsAuthenticated(schedule.SavedBy)) return null;
         using var document = JsonDocument.Parse(schedule.DocumentJson, new JsonDocumentOptions { MaxDepth = 1_000 });
         return document.RootElement.TryGetProperty("tasks", out var tasks) && tasks.GetArrayLength() == 1
             && tasks[0].TryGetProperty("tool", out var tool) && tool.ValueEquals(handler) ? schedule : null;
@@ -38,28 +41,35 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed, Han
         var name = NameOf(id);
         // The search ignores case, but the hash at the end of a name depends on it.
         var stem = name.StartsWith(HashedPrefix, StringComparison.Ordinal) ? name[..(name.LastIndexOf('.') + 1)] : name;
-        return cluster.Client.ListSchedulesAsync(new() { NameContains = stem, PageSize = PageSize }).Block().Schedules
+        var request = new ListSchedulesRequest { NameContains = stem, NamesOfTool = Tools.Occurrence, PageSize = PageSize };
+        return cluster.Client.ListSchedulesAsync(request).Block().Schedules
             .Where(other => other.Name.Length == name.Length && other.Name != name).Take(SimilarNamesMax)
-            .Select(other => Get(other.Name)).OfType<Schedule>()
-            .Select(static other => StoredJson.ReadInput<RecurringPayload>(other.InputJson).Id)
+            .Select(other => ReadId(other.Name)).OfType<string>()
             .FirstOrDefault(other => other.Equals(id, StringComparison.OrdinalIgnoreCase));
     }
 
     public RecurringEntry? Find(string id) => Get(NameOf(id)) is { } schedule ? EntryOf(schedule) : null;
 
-    public List<RecurringEntry> List()
+    public List<RecurringEntry> List() => [.. ListNames().Select(listed => Get(listed.Name)).OfType<Schedule>().Select(EntryOf)];
+
+    /// <summary>Returns the IDs of all recurring jobs. It reads a schedule only the first time that it sees its hashed name.</summary>
+    public List<string> ListIds()
     {
-        var request = new ListSchedulesRequest { NameContains = "hf", PageSize = PageSize };
-        var entries = new List<RecurringEntry>();
-        do
+        var (ids, known, hashed) = (new List<string>(), _hashedIds, new Dictionary<string, string>());
+        foreach (var listed in ListNames())
         {
-            var page = cluster.Client.ListSchedulesAsync(request).Block();
-            if (page.Incomplete) throw ClusterJobs.Incomplete("recurring jobs");
-            entries.AddRange(page.Schedules.Select(schedule => Get(schedule.Name)).OfType<Schedule>().Select(EntryOf));
-            request = new(request) { PageToken = page.NextPageToken };
+            var isPlain = listed.Name.StartsWith(PlainPrefix, StringComparison.Ordinal);
+            // An owner that runs 0.7.0 returns whole schedules, and hasn't checked their handlers.
+            var id = listed.Cron.Length > 0 ? ReadId(listed.Name)
+                : isPlain ? listed.Name[PlainPrefix.Length..]
+                : known.GetValueOrDefault(listed.Name) ?? ReadId(listed.Name);
+            if (id is null) continue;
+            ids.Add(id);
+            if (!isPlain) hashed[listed.Name] = id;
         }
-        while (request.PageToken.Length > 0);
-        return entries;
+
+        _hashedIds = hashed;
+        return ids;
     }
 
     /// <summary>Creates or replaces a schedule. Saving the same definition again writes nothing.</summary>
@@ -101,6 +111,21 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed, Han
     private static string CronOf(Schedule schedule) => ScheduleSyntax.Split(schedule.Cron).Expression;
 
     private Schedule? Get(string name) => Get(cluster, name, Tools.Occurrence);
+
+    private string? ReadId(string name) => Get(name) is { } schedule ? StoredJson.ReadInput<RecurringPayload>(schedule.InputJson).Id : null;
+
+    private IEnumerable<Schedule> ListNames()
+    {
+        var request = new ListSchedulesRequest { NameContains = "hf", NamesOfTool = Tools.Occurrence, PageSize = PageSize };
+        do
+        {
+            var page = cluster.Client.ListSchedulesAsync(request).Block();
+            if (page.Incomplete) throw ClusterJobs.Incomplete("recurring jobs");
+            foreach (var listed in page.Schedules.Where(listed => cluster.IsAuthenticated(listed.SavedBy))) yield return listed;
+            request = new(request) { PageToken = page.NextPageToken };
+        }
+        while (request.PageToken.Length > 0);
+    }
 
     private RecurringEntry EntryOf(Schedule schedule)
     {

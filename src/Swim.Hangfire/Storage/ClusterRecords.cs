@@ -26,7 +26,8 @@ internal sealed class ClusterRecords(SecureClient cluster)
     public List<T> List<T>(string prefix, bool requiresAll = false)
         where T : class
     {
-        var (records, request) = (new List<T>(), new ListSchedulesRequest { NameContains = prefix, PageSize = PageSize });
+        var records = new List<T>();
+        var request = new ListSchedulesRequest { NameContains = prefix, NamesOfTool = Tool, PageSize = PageSize };
         do
         {
             var page = cluster.Client.ListSchedulesAsync(request).Block();

@@ -7,14 +7,24 @@ namespace Swim.Hangfire.Storage;
 /// <summary>Lists the jobs in one of Hangfire's states. The cluster filters the rows, so jobs in other states aren't read.</summary>
 internal sealed class JobLists(SwimStorage storage)
 {
+    // How many of the earliest jobs are requested, each time that the caller has read past the previous ones.
+    private static readonly int[] ListSizes = [100, 1_000, int.MaxValue];
+
     private ClusterJobs Jobs => storage.Jobs;
 
     /// <summary>Lists finished jobs with the newest first, and other jobs in the order in which they are due.</summary>
-    public IEnumerable<JobRow> In(string state, string? queue = null)
+    public IEnumerable<JobRow> In(string state, string? queue = null) => state switch
     {
-        var rows = Correct(Candidates(state, queue), queue, MayHaveTimedOut(state)).Where(row => row.State == state);
-        return state is "Succeeded" or "Failed" or "Deleted" ? rows : rows.Reverse().OrderBy(static row => row.DueUnixMs);
-    }
+        "Succeeded" => Select(Jobs.List(queue, WorkflowState.Succeeded), state, queue),
+        "Failed" => Select(Jobs.List(queue, WorkflowState.Failed, WorkflowState.Partial), state, queue),
+        "Deleted" => Select(Jobs.List(queue, WorkflowState.Cancelled, WorkflowState.Cancelling), state, queue),
+        "Awaiting" => SelectByDueTime(Jobs.Continuations(), state, queue),
+        // Until this process has started, a job that isn't in it may be left over from the previous process.
+        "Processing" => SelectByDueTime(
+            Jobs.List(queue, [WorkflowActivity.Running]).Where(row => !storage.Startup.Holds(row.CreatedUnixMs)), state, queue),
+        "Scheduled" => Earliest(state, queue, [WorkflowActivity.Scheduled, WorkflowActivity.Retrying]),
+        _ => Earliest(state, queue, [WorkflowActivity.Queued, WorkflowActivity.Running]),
+    };
 
     public IEnumerable<JobRow> All() => Correct(Jobs.List(null), null, withTimedOut: true);
 
@@ -45,18 +55,31 @@ internal sealed class JobLists(SwimStorage storage)
         return new JobRow(job.Run!.WorkflowId, job.Payload.Queue, job.StateName, dueMs, job.Timeout!.Run.CreatedUnixMs, isRetrying);
     }
 
-    private IEnumerable<WorkflowSummary> Candidates(string state, string? queue) => state switch
+    private IEnumerable<JobRow> Earliest(string state, string? queue, WorkflowActivity[] activities)
     {
-        "Succeeded" => Jobs.List(queue, WorkflowState.Succeeded),
-        "Failed" => Jobs.List(queue, WorkflowState.Failed, WorkflowState.Partial),
-        "Deleted" => Jobs.List(queue, WorkflowState.Cancelled, WorkflowState.Cancelling),
-        "Scheduled" => Jobs.List(queue, [WorkflowActivity.Scheduled, WorkflowActivity.Retrying]),
-        "Awaiting" => Jobs.Continuations(),
-        // Until this process has started, a job that isn't in it may be left over from the previous process.
-        "Processing" => Jobs.List(queue, [WorkflowActivity.Running]).Where(row => !storage.Startup.Holds(row.CreatedUnixMs)),
-        _ => Jobs.List(queue, [WorkflowActivity.Queued, WorkflowActivity.Running]).Concat(Jobs.Paused(queue))
-            .DistinctBy(static row => row.WorkflowId),
-    };
+        var listed = new HashSet<string>();
+        foreach (var size in ListSizes)
+        {
+            var (rows, untilMs) = Jobs.ListEarliest(queue, activities, size);
+            var candidates = state == EnqueuedState.StateName ? rows.Concat(Paused(queue)).DistinctBy(static row => row.WorkflowId) : rows;
+            foreach (var row in SelectByDueTime(candidates, state, queue).TakeWhile(row => !(row.DueUnixMs > untilMs)))
+            {
+                if (listed.Add(row.WorkflowId)) yield return row;
+            }
+
+            if (untilMs is null) yield break;
+        }
+    }
+
+    // Like lock timeouts, paused jobs are rare.
+    private IEnumerable<WorkflowSummary> Paused(string? queue) =>
+        Jobs.Count(Tools.QueueLabel)?.All(static group => !group.Paused) == true ? [] : Jobs.Paused(queue);
+
+    private IEnumerable<JobRow> Select(IEnumerable<WorkflowSummary> candidates, string state, string? queue) =>
+        Correct(candidates, queue, MayHaveTimedOut(state)).Where(row => row.State == state);
+
+    private IEnumerable<JobRow> SelectByDueTime(IEnumerable<WorkflowSummary> candidates, string state, string? queue) =>
+        Select(candidates, state, queue).Reverse().OrderBy(static row => row.DueUnixMs);
 
     // The cluster's rows don't show the states that the caller's own attempt has applied, or that a lock timeout has led to.
     private IEnumerable<JobRow> Correct(IEnumerable<WorkflowSummary> rows, string? queue, bool withTimedOut)

@@ -1,8 +1,8 @@
 namespace Swim.Hangfire.Storage;
 
 /// <summary>
-/// Remembers where the latest page of a list ended. Hangfire asks for pages by their offset, in an order that the cluster doesn't have, so
-/// each page would otherwise read the whole list again. A first page always starts a new listing.
+/// Remembers where the latest page of a list ended. Hangfire asks for pages by their offset, so each page would otherwise read all the
+/// earlier ones again. A first page always starts a new listing.
 /// </summary>
 internal sealed class PageCursor
 {

@@ -20,18 +20,18 @@ internal sealed class SwimMonitor(SwimStorage storage) : JobStorageMonitor
 
     public override IList<QueueWithTopEnqueuedJobsDto> Queues()
     {
-        var queued = Rows(EnqueuedState.StateName).ToLookup(static row => row.Queue);
+        var lengths = QueueLengths(new JobCounts(storage).In(EnqueuedState.StateName), Servers());
         return
         [
-            .. queued.Select(static jobs => jobs.Key).Union(Servers().SelectMany(static server => server.Queues))
-                .Order(StringComparer.Ordinal)
-                .Select(queue => new QueueWithTopEnqueuedJobsDto
-                {
-                    Name = queue,
-                    Length = queued[queue].Count(),
-                    FirstJobs = ListOf(queued[queue].Select(Read).OfType<StoredJob>().Take(TopJobs), ToEnqueued),
-                }),
+            .. lengths.OrderBy(static queue => queue.Key, StringComparer.Ordinal).Select(queue => new QueueWithTopEnqueuedJobsDto
+            {
+                Name = queue.Key,
+                Length = queue.Value,
+                FirstJobs = ListOf(queue.Value == 0 ? [] : FirstIn(queue.Key), ToEnqueued),
+            }),
         ];
+
+        IEnumerable<StoredJob> FirstIn(string queue) => Rows(EnqueuedState.StateName, queue).Select(Read).OfType<StoredJob>().Take(TopJobs);
     }
 
     // A job records the node that it was assigned to, so each node with workers counts as one server.
@@ -57,12 +57,10 @@ internal sealed class SwimMonitor(SwimStorage storage) : JobStorageMonitor
     public override StatisticsDto GetStatistics()
     {
         var (counts, servers) = (new JobCounts(storage).In(state: null), Servers());
-        var queues = counts.Where(static count => count.State == EnqueuedState.StateName).GroupBy(static count => count.Queue)
-            .Where(static queue => Sum(queue) > 0).Select(static queue => queue.Key);
         return new StatisticsDto
         {
             Servers = servers.Count,
-            Queues = queues.Union(servers.SelectMany(static server => server.Queues)).Count(),
+            Queues = QueueLengths(counts, servers).Count,
             Recurring = storage.Recurring.ListIds().Count,
             Enqueued = Count(EnqueuedState.StateName),
             Scheduled = Count(ScheduledState.StateName),
@@ -198,6 +196,15 @@ internal sealed class SwimMonitor(SwimStorage storage) : JobStorageMonitor
 
     // Corrections are read a moment after the totals, so their sum could briefly be negative.
     private static long Sum(IEnumerable<JobCount> counts) => Math.Max(0, counts.Sum(static count => count.Jobs));
+
+    // A queue exists while it has jobs or a server.
+    private static Dictionary<string, long> QueueLengths(List<JobCount> counts, IList<ServerDto> servers)
+    {
+        var lengths = counts.Where(static count => count.State == EnqueuedState.StateName).GroupBy(static count => count.Queue)
+            .Where(static queue => Sum(queue) > 0).ToDictionary(static queue => queue.Key, Sum);
+        foreach (var queue in servers.SelectMany(static server => server.Queues)) lengths.TryAdd(queue, 0);
+        return lengths;
+    }
 
     private long CountIn(string state, string? queue = null) => Sum(new JobCounts(storage).In(state, queue));
 

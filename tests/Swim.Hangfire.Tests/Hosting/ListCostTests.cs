@@ -43,6 +43,31 @@ public sealed class ListCostTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
+    public async Task A_first_page_reads_only_the_earliest_jobs_and_later_pages_continue_it()
+    {
+        const int Backlog = 250;
+        await using var host = await TestHost.Build(static services =>
+            services.AddHangfire(static _ => { }).AddSwimNode().AddHangfireJobs(static o => o.Allow<ListCostTests>())).StartAsync();
+        var start = DateTimeOffset.UtcNow.AddDays(1);
+        var delayed = Enumerable.Range(0, Backlog).Select(at => start.AddHours(at * 3 % 7))
+            .Select(due => (Due: due, Id: host.Jobs.Schedule(() => Work.Nothing(), due))).ToList()
+            .OrderBy(static job => job.Due).Select(static job => job.Id).ToList();
+        var queued = Enumerable.Range(0, Backlog).Select(_ => host.Jobs.Enqueue("other", () => Work.Nothing())).ToList();
+        var jobs = host.Get<ClusterJobs>();
+        await Wait.UntilAsync(() => jobs.ListEarliest(null, [V1.WorkflowActivity.Queued], count: 1).UntilMs is not null);
+
+        var before = jobs.RowsListed;
+        var queue = Assert.Single(host.Monitor.Queues());
+        Assert.Equal(("other", Backlog), (queue.Name, queue.Length));
+        Assert.Equal(queued.Take(5), queue.FirstJobs.Select(static job => job.Key));
+        Assert.Equal(delayed.Take(20), host.Monitor.ScheduledJobs(0, 20).Select(static job => job.Key));
+        Assert.InRange(jobs.RowsListed - before, 25, 200);
+        Assert.Equal(delayed.Skip(20), host.Monitor.ScheduledJobs(20, Backlog).Select(static job => job.Key));
+        Assert.Equal(queued.Skip(95).Take(10), host.Monitor.EnqueuedJobs("other", 95, 10).Select(static job => job.Key));
+    }
+
+    [Fact]
     public async Task A_paused_job_is_counted_in_its_queue()
     {
         await using var host = await TestHost.NodeAsync();
