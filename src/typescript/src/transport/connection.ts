@@ -36,8 +36,7 @@ export class Connection {
       sessionManager: {
         authority: new URL(baseUrl).origin,
         request: (method, path, headers) => new Promise((resolve) => {
-          const stream = session.request({ ...headers, ':method': method, ':path': path }).on('error', () => undefined);
-          resolve(path.endsWith('/Connect') ? joinWrites(stream) : stream);
+          resolve(joinWrites(session.request({ ...headers, ':method': method, ':path': path }).on('error', () => undefined)));
         }),
         notifyResponseByteRead: () => undefined,
       },

@@ -48,7 +48,7 @@ export class Endpoint {
       let token;
       do {
         token = this.#credentials.read();
-        link = await abortable(this.#connect(token), ended.signal);
+        link = this.#reuse(token) ?? await abortable(this.#connect(token), ended.signal);
         // A call that has joined another call's handshake may have a different token by now.
       } while (!link.connection.isVerifiedFor(token));
       const { api, connection } = link;
@@ -73,9 +73,12 @@ export class Endpoint {
     this.#opening?.then(({ connection }) => { connection.retire(); }, () => undefined);
   }
 
-  async #connect(token: Token | undefined): Promise<Link> {
+  #reuse(token: Token | undefined): Link | undefined {
     const isFresh = Math.abs(Date.now() - this.#usedAt) < IDLE_MAX_MS;
-    if (isFresh && this.#open?.connection.isOpen && this.#open.connection.isVerifiedFor(token)) return this.#open;
+    return isFresh && this.#open?.connection.isOpen && this.#open.connection.isVerifiedFor(token) ? this.#open : undefined;
+  }
+
+  #connect(token: Token | undefined): Promise<Link> {
     this.#open?.connection.retire();
     return this.#opening ??= Connection.open(this.address, token)
       .then((connection) => {

@@ -53,7 +53,7 @@ export function createHello(handlers: ReadonlyMap<string, Handler>, options: Wor
     pool.exemptFromTotal = poolOptions.exemptFromTotal ?? false;
   }
   const { capabilities = [], totalSlots } = options;
-  return create(WorkerHelloSchema, { pools: [...pools.values()], capabilities: [...capabilities], totalSlots });
+  return create(WorkerHelloSchema, { pools: [...pools.values()], capabilities: [...capabilities], totalSlots, acceptsBatches: true });
 }
 
 function taskOf(name: string, { options }: Handler, aliasOf: string): WorkerTask {

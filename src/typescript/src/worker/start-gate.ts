@@ -19,6 +19,11 @@ export class StartGate {
     return Atomics.load(this.cells, CALLING);
   }
 
+  /** The ticket of the attempt that starts next. */
+  get next(): bigint {
+    return Atomics.load(this.cells, NEXT);
+  }
+
   /** Calls `start`, and returns true, unless the attempt has been handed back. */
   tryStart(ticket: bigint, start: () => void): boolean {
     if (Atomics.compareExchange(this.cells, NEXT, ticket, ticket + 1n) !== ticket) return false;

@@ -82,16 +82,18 @@ export class Link {
       return await abortable(connection.use(token, async (headers) => {
         let isOutdated = false;
         const workers = createClient(Workers, connection.transport);
-        for await (const message of workers.connect(this.#state.openStream(), { headers, signal: ended.signal })) {
+        for await (const received of workers.connect(this.#state.openStream(), { headers, signal: ended.signal })) {
           if (ended.signal.aborted) break;
           silentTicks = 0;
-          // A node checks the grants of the token that has opened the stream, so a changed token needs a new stream.
-          if (message.kind.case === 'ping') {
-            if (isOutdated) return undefined;
-            isOutdated = this.#tokens.read()?.text !== token?.text;
-            if (isOutdated) this.#state.prepareToClose();
+          for (const message of received.kind.case === 'batch' ? received.kind.value.messages : [received]) {
+            // A node checks the grants of the token that has opened the stream, so a changed token needs a new stream.
+            if (message.kind.case === 'ping') {
+              if (isOutdated) return undefined;
+              isOutdated = this.#tokens.read()?.text !== token?.text;
+              if (isOutdated) this.#state.prepareToClose();
+            }
+            this.#state.onNodeMessage(message);
           }
-          this.#state.onNodeMessage(message);
         }
         return new SwimError('UNREACHABLE', `${server.text} has closed the stream.`);
       }), ended.signal);

@@ -10,6 +10,12 @@ const SEND_INTERVAL_MS = 20;
 type LogEntry = Extract<Update, { case: 'log' }>;
 type Latest = Exclude<Update, LogEntry>;
 
+/** The result of an attempt that has succeeded. */
+export interface Output {
+  readonly token: string;
+  readonly outputJson: string;
+}
+
 /**
  * Buffers the messages of one attempt. It keeps only the latest update of each kind and the end of the log, so a handler never waits and
  * memory is bounded. Updates and the outcome are kept after they are sent, because the next node needs them again.
@@ -72,6 +78,14 @@ export class Outbox {
     const kind = this.#takeUpdate() ?? this.#takeLog() ?? this.#takeOutcome();
     const outcome = kind === this.#outcome ? this.#outcome : undefined;
     return kind && { token: this.#token, kind, unfinished: outcome?.unfinished, notStarted: outcome?.notStarted };
+  }
+
+  /** Like `take`, but only if the next message is a result. */
+  takeOutput(): Output | undefined {
+    const hasEarlier = this.#unsent.size > 0 || this.#log.length > 0 || this.#droppedEntries > 0;
+    if (hasEarlier || this.#outcome?.case !== 'outputJson') return undefined;
+    const outputJson = this.#outcome.value;
+    return this.#takeOutcome() && { token: this.#token, outputJson };
   }
 
   #flush(): void {

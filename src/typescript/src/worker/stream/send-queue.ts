@@ -1,12 +1,22 @@
 import type { WorkerHello } from '../../generated/swim/v1/workers_pb.js';
 import type { OutgoingMessage } from '../messages.js';
-import type { Outbox } from './outbox.js';
+import type { Outbox, Output } from './outbox.js';
+
+// A message takes no more results once it has this length, which keeps it far below a node's limit.
+const OUTPUTS_LENGTH_MAX = 64 << 10;
+
+// How long a message waits for others that are about to be ready.
+const WAIT_MS = 1;
 
 /** Orders the messages of one stream. It takes a message from its outbox only when the stream can send it, so the message is up to date. */
 export class SendQueue {
+  /** Whether the node can read several results in one message. */
+  supportsOutputs = false;
+
   readonly #flags = new Set<'drain' | 'heartbeat'>();
   readonly #outboxes = new Set<Outbox>();
   #wake: (() => void) | undefined;
+  #timer: NodeJS.Timeout | undefined;
   #isAccepted = false;
   #isStalled = false;
   #isClosed = false;
@@ -24,9 +34,11 @@ export class SendQueue {
     this.#wake?.();
   }
 
-  add(outbox: Outbox): void {
+  /** Queues an attempt's messages. If `expectsMore` is true, they wait briefly for those of other attempts. */
+  add(outbox: Outbox, expectsMore: boolean): void {
     this.#outboxes.add(outbox);
-    this.#wake?.();
+    if (expectsMore) this.#timer ??= setTimeout(() => this.#wake?.(), WAIT_MS);
+    else this.#wake?.();
   }
 
   remove(outbox: Outbox): void {
@@ -41,6 +53,8 @@ export class SendQueue {
   async* messages(hello: WorkerHello): AsyncGenerator<OutgoingMessage> {
     yield { kind: { case: 'hello', value: hello } };
     while (!this.#isClosed) {
+      clearTimeout(this.#timer);
+      this.#timer = undefined;
       const message = this.#isAccepted ? this.#take() : undefined;
       if (message) yield message;
       else await new Promise<void>((resolve) => (this.#wake = resolve));
@@ -55,6 +69,8 @@ export class SendQueue {
     }
     for (const outbox of this.#outboxes) {
       this.#outboxes.delete(outbox);
+      const output = this.supportsOutputs ? outbox.takeOutput() : undefined;
+      if (output) return this.#joinOutputs(output);
       const message = outbox.take();
       if (!message) continue;
       this.#outboxes.add(outbox);
@@ -62,4 +78,23 @@ export class SendQueue {
     }
     return undefined;
   }
+
+  #joinOutputs(first: Output): OutgoingMessage {
+    const outputs = [first];
+    let length = lengthOf(first);
+    for (const outbox of this.#outboxes) {
+      if (length >= OUTPUTS_LENGTH_MAX) break;
+      const output = outbox.takeOutput();
+      if (!output) continue;
+      this.#outboxes.delete(outbox);
+      outputs.push(output);
+      length += lengthOf(output);
+    }
+    if (outputs.length > 1) return { kind: { case: 'outputs', value: { outputs } } };
+    return { token: first.token, kind: { case: 'outputJson', value: first.outputJson } };
+  }
+}
+
+function lengthOf({ token, outputJson }: Output): number {
+  return token.length + outputJson.length;
 }

@@ -114,6 +114,7 @@ export class WorkerState {
       this.#post({ type: 'connected' });
     }
     this.#ping = ping;
+    if (this.#queue) this.#queue.supportsOutputs = ping.supportsOutputs;
     this.#heartbeat();
 
     // The check is deferred, so that a process which was suspended first reads the pings that have arrived.
@@ -156,7 +157,8 @@ export class WorkerState {
   #start(token: string, assignment: Assignment | undefined): void {
     if (!assignment) return;
     const { tool, workflowId, leaseUntilUnixMs } = assignment;
-    const outbox = new Outbox(token, (ready) => this.#queue?.add(ready));
+    // While the application's thread is starting a series of attempts, more results are likely to follow.
+    const outbox = new Outbox(token, (ready) => this.#queue?.add(ready, this.#gate.next < this.#tickets));
     const attempt: HeldAttempt = { token, tool, workflowId, outbox, isStopped: false };
     this.#attempts.set(token, attempt);
     const isExpired = leaseUntilUnixMs > 0 && leaseUntilUnixMs <= Date.now();
