@@ -45,6 +45,8 @@ def _convert(value: Any, hint: Any, path: str) -> Any:
         return convert_literal(value, parameters)
     if kind is Any or kind is object or not isinstance(kind, type):
         return plain(value)
+    if (kind is list or kind is dict) and _are_plain([value], hint):
+        return plain(value)
     if issubclass(kind, Enum):
         return convert_enum(value, kind, path)
     if kind in SCALARS:
@@ -75,6 +77,19 @@ def _convert(value: Any, hint: Any, path: str) -> Any:
     if issubclass(kind, str | int | float) and kind not in (str, bool):
         return kind(convert(value, next(base for base in (str, int, float) if issubclass(kind, base)), path))
     raise TypeError
+
+
+def _are_plain(values: list[Any], hint: Any) -> bool:
+    """Returns True if the hint converts these values just as `plain` does, which is much faster than converting each item."""
+    if not values or (hint := unwrap(hint)) is Any:
+        return True
+    kind, parameters = typing.get_origin(hint) or hint, typing.get_args(hint)
+    if kind not in (str, int, bool, list, dict) or set(map(type, values)) != {kind}:
+        return False
+    if kind is dict:
+        key_hint, item_hint = (*parameters, Any, Any)[:2]
+        return key_hint in (str, Any) and (item_hint is Any or _are_plain([item for one in values for item in one.values()], item_hint))
+    return not parameters or _are_plain([item for one in values for item in one], parameters[0])
 
 
 def _filled(kind: Any, items: dict[Any, Any]) -> Any:

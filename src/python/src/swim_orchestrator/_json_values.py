@@ -1,7 +1,7 @@
 """Parses JSON into the values that the readers convert, and defines the readers' errors."""
 
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextvars import ContextVar
 from decimal import Decimal
 from typing import Any, TypeAlias
@@ -17,6 +17,10 @@ is_in_model = ContextVar("is_in_model", default=False)
 # With options, json.loads would create a decoder for each call.
 _DECODER = json.JSONDecoder(parse_float=Decimal)
 _DECODER_WITH_UNSET = json.JSONDecoder(parse_float=Decimal, object_hook=take_unset)
+
+# The types whose values are the same in Python and in JSON, and those whose parsed values are final.
+EXACT = frozenset([str, bool, type(None)])
+_FINAL = EXACT | {int}
 
 
 class Mismatch(ValueError):
@@ -41,11 +45,36 @@ def expect(value: Any, *kinds: type) -> Any:
 
 def plain(value: Any) -> Any:
     """Converts a value that has no hint."""
+    if isinstance(value, Decimal):
+        return read_fraction(str(value))
     if isinstance(value, dict):
-        return {key: plain(item) for key, item in value.items()}
-    if isinstance(value, list):
-        return [plain(item) for item in value]
-    return read_fraction(str(value)) if isinstance(value, Decimal) else value
+        members = dict(value)
+        for key, item in value.items():
+            if type(item) not in _FINAL:
+                members[key] = plain(item)
+        return members
+    return [item if type(item) in _FINAL else plain(item) for item in value] if isinstance(value, list) else value
+
+
+def is_plain(value: Any, levels: int = 32) -> bool:
+    """Returns True if the json module writes a value correctly, and `plain` restores it. Looks only this many levels deep."""
+    if type(value) is dict:
+        for key in value:
+            if type(key) is not str:
+                return False
+        items: Iterable[Any] = value.values()
+    else:
+        items = value if type(value) is list else [value]
+    # A call or a generator for each item would cost more than serializing it.
+    for item in items:
+        kind = type(item)
+        if kind is int or kind is float:
+            # Extreme numbers are stored as strings.
+            if not (1e-280 < abs(item) < 1e300 or item == 0):
+                return False
+        elif kind not in EXACT and not ((kind is dict or kind is list) and levels > 0 and is_plain(item, levels - 1)):
+            return False
+    return True
 
 
 def read_fraction(text: str) -> float | Decimal:

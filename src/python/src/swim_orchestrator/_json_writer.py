@@ -19,6 +19,7 @@ from uuid import UUID
 from . import _models
 from ._enums import stored_form_of
 from ._hints import model_fields_of
+from ._json_values import is_plain
 from ._unset_fields import UNSET_MEMBER, unset_in
 
 # Besides every float, a node accepts numbers below 10 to this power, with no digit beyond this many decimal places.
@@ -27,6 +28,7 @@ _MAGNITUDE_MAX = 308
 _MARKABLE_NAME = re.compile(r"[A-Za-z_][\w-]{0,63}", re.ASCII)
 
 _quote = json.JSONEncoder(ensure_ascii=False).encode
+_write_plain = json.JSONEncoder(ensure_ascii=False, check_circular=False, separators=(",", ":")).encode
 
 # For each secret that has been written, the name of the nearest member around it, or "" until that is known.
 _secrets: ContextVar[list[str] | None] = ContextVar("secrets", default=None)
@@ -140,6 +142,8 @@ def _write(value: Any) -> str:
         return _write_number(value)
     if value is None:
         return "null"
+    if (kind is dict or kind is list) and is_plain(value):
+        return _write_plain(value)
     if (prefixes := _dataclass_fields_of(kind)) is not None:
         return _write_dataclass(value, prefixes)
     if isinstance(value, Enum):

@@ -11,11 +11,10 @@ from typing import Any
 from . import _models
 from ._hints import alternatives_of, fields_of
 from ._json_reader import read_json
-from ._json_values import Mismatch
+from ._json_values import EXACT, Mismatch, is_plain
 from ._json_writer import write_json
 
 _SEQUENCES = (list, tuple, deque, range, KeysView, ValuesView)
-_EXACT = frozenset([str, bool, type(None)])
 
 
 class _Changed(Exception):
@@ -50,16 +49,13 @@ def _is_plain(value: Any, hint: Any) -> bool:
     """Returns True for the JSON values that certainly arrive as they are, which is much faster than reading them back."""
     kind = type(value)
     if hint is Any or hint is kind:
-        if kind is dict:
-            return all(type(key) is str and (type(item) in _EXACT or _is_plain(item, Any)) for key, item in value.items())
-        if kind is list:
-            return all(type(item) in _EXACT or _is_plain(item, Any) for item in value)
-        # Extreme numbers are stored as strings.
-        return kind in _EXACT or ((kind is int or kind is float) and (hint is kind or value == 0 or 1e-280 < abs(value) < 1e300))
+        return kind in EXACT or hint is int or hint is float or is_plain(value)
     origin, parameters = typing.get_origin(hint), typing.get_args(hint)
     if kind is list and origin is list and len(parameters) == 1:
-        return all(_is_plain(item, parameters[0]) for item in value)
+        return is_plain(value) if parameters[0] is Any else all(_is_plain(item, parameters[0]) for item in value)
     if kind is dict and origin is dict and len(parameters) == 2 and parameters[0] is str:
+        if parameters[1] is Any:
+            return is_plain(value)
         return all(type(key) is str and _is_plain(item, parameters[1]) for key, item in value.items())
     alternatives = alternatives_of(hint)
     if len(alternatives) == 2 and alternatives[1] is type(None):
@@ -70,7 +66,7 @@ def _is_plain(value: Any, hint: Any) -> bool:
 def _compare(sent: Any, received: Any, is_input: bool) -> None:
     """Raises _Changed. is_input is True inside a dict that stands in for a record, whose validation may normalize plain values."""
     kind = type(sent)
-    if kind in _EXACT or kind is int or kind is float:
+    if kind in EXACT or kind is int or kind is float:
         if not (kind is type(received) and sent == received) and not _stands_in(sent, received, is_input):
             raise _changed(sent, received)
     elif isinstance(sent, Mapping):
