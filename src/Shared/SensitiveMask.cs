@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Globalization;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -141,18 +140,6 @@ internal sealed class SensitiveMask
     private static string TextOf(ref Utf8JsonReader reader) =>
         reader.ValueIsEscaped ? reader.GetString()! : Encoding.UTF8.GetString(reader.ValueSpan);
 
-    // A number keeps its spelling where it is passed on, but is normalized in text, so `10.50` and `10.5` can be copies of each other.
-    // Returns null for any other token, and for a number that is normalized already.
-    private static string? NormalizedNumberOf(ref Utf8JsonReader reader)
-    {
-        if (reader.TokenType != JsonTokenType.Number || !reader.ValueSpan.ContainsAny(".eE"u8)) return null;
-        var text = TextOf(ref reader);
-        var hasExponent = text.AsSpan().ContainsAny('e', 'E');
-        var plain = !hasExponent ? text : reader.TryGetDecimal(out var value) ? value.ToString(CultureInfo.InvariantCulture) : null;
-        if (plain?.Contains('.', StringComparison.Ordinal) == true) plain = plain.TrimEnd('0').TrimEnd('.');
-        return plain == text ? null : plain;
-    }
-
     // Returns the index of the first name that a user chose, or -1 in the parts of a document that define its structure.
     private static int FirstUserNameOf(List<string> names, bool isDocument) =>
         !isDocument ? 0 : names.FindIndex(static name => name is "arguments" or "input") is >= 0 and var index ? index + 1 : -1;
@@ -220,7 +207,7 @@ internal sealed class SensitiveMask
                 else if (isScalar && hiddenDepth >= 0 && found is not null && !names.Exists(CopyMembers.Contains))
                 {
                     if (TextOf(ref reader) is { Length: > 0 } value) found.Add(value);
-                    if (NormalizedNumberOf(ref reader) is { } normalized) found.Add(normalized);
+                    if (token == JsonTokenType.Number) found.AddRange(SensitiveNumbers.OtherSpellingsOf(TextOf(ref reader)));
                 }
 
                 if (replacement is not null)
@@ -254,7 +241,9 @@ internal sealed class SensitiveMask
     // Returns the replacement for a string or number, or null unless it contains a copy.
     private byte[]? HideToken(ref Utf8JsonReader reader, List<string> names, bool isDocument)
     {
-        return (NormalizedNumberOf(ref reader) is { } normalized ? Hide(normalized) : null) ?? Hide(TextOf(ref reader));
+        var written = TextOf(ref reader);
+        var plain = reader.TokenType == JsonTokenType.Number ? SensitiveNumbers.PlainSpellingOf(written) : null;
+        return (plain is null ? null : Hide(plain)) ?? Hide(written);
 
         byte[]? Hide(string text) => HideScalar(text, names, isDocument) is var hidden && hidden != text ? Quote(hidden) : null;
     }

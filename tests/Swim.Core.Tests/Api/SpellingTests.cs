@@ -115,6 +115,8 @@ public sealed class SpellingTests
     public void A_step_has_the_same_key_in_any_spelling() => Assert.Equal(ArgumentHash.Of(Canonical, 7), ArgumentHash.Of(Sent, 7));
 
     [Theory, InlineData("10.50", "10.5"), InlineData("10.5", "10.500"), InlineData("4.2E3", "4200.0"), InlineData("4711.0", "\"pin 4711\"")]
+    [InlineData("1E-07", "\"is 1e-7\""), InlineData("1e-7", "\"is 1E-07\""), InlineData("1E-07", "\"is 0.0000001\"")]
+    [InlineData("0.0000125", "\"is 1.25e-05\""), InlineData("12.5E20", "\"is 1.25e+21\""), InlineData("-4711e-40", "-4.711E-37")]
     public void A_copy_of_a_sensitive_number_is_masked_in_any_spelling(string marked, string copy)
     {
         var json = Encoding.UTF8.GetBytes($$"""{"pin":{{marked}},"copy":{{copy}},"other":3.50}""");
