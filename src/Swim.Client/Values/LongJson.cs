@@ -23,9 +23,9 @@ internal static class LongJson
         {
             return JsonSerializer.Deserialize(json, contract);
         }
-        catch (JsonException) when (WholeNumbers.Respell(json) is { } respelled)
+        catch (JsonException) when (WholeNumbers.Find(json, contract) is { } numbers)
         {
-            return JsonSerializer.Deserialize(respelled, contract);
+            return numbers.Deserialize();
         }
     }
 }

@@ -143,13 +143,14 @@ internal sealed class ValueJson
     public object? Read(JsonElement json, Type type)
     {
         if (KeepsReferences) return Read(json.GetRawText(), type);
+        var contract = _reading.GetTypeInfo(type);
         try
         {
-            return json.Deserialize(_reading.GetTypeInfo(type));
+            return json.Deserialize(contract);
         }
-        catch (JsonException) when (WholeNumbers.Respell(JsonMarshal.GetRawUtf8Value(json)) is { } respelled)
+        catch (JsonException) when (WholeNumbers.Find(JsonMarshal.GetRawUtf8Value(json).ToArray(), contract) is { } numbers)
         {
-            return JsonSerializer.Deserialize(respelled, _reading.GetTypeInfo(type));
+            return numbers.Deserialize();
         }
     }
 

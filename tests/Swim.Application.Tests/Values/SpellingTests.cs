@@ -1,4 +1,6 @@
+using System.Collections.ObjectModel;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Swim.Client.Workflows;
 
 namespace Swim.Application.Tests.Values;
@@ -9,6 +11,9 @@ public sealed class SpellingTests
     private const string Sent = """{"zebra":10.50,"apple":3.0,"mango":7}""";
 
     private static readonly SwimRequest<Dictionary<string, decimal>, Dictionary<string, decimal>> Quote = new("quote");
+
+    private static readonly JsonSerializerOptions WithoutNulls =
+        new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
 
     [Fact]
     public async Task Jobs_flows_steps_and_requests_keep_order_and_scale()
@@ -52,6 +57,18 @@ public sealed class SpellingTests
         Assert.Throws<JsonException>(() => cluster.Client.ReadJson<int[]>($"[{number},3.5]"));
     }
 
+    [Theory]
+    [InlineData("""{"count":3.0,"price":10.00,"any":1e307}""", """{"count":3,"price":10.00,"any":1e307}""")]
+    [InlineData("""{"Count":3.0,"prices":[2.0],"days":{"a":1.0}}""", """{"count":3,"prices":[2.0],"days":{"a":1}}""")]
+    [InlineData("""{"price":10.00,"next":{"$type":"boxed","boxes":2.0}}""", """{"price":10.00,"next":{"$type":"boxed","boxes":2}}""")]
+    [InlineData("""{"price":10.00,"code":7.0}""", """{"price":10.00,"code":7}""")]
+    public async Task Only_the_numbers_that_must_be_integers_are_respelled(string sent, string read)
+    {
+        await using var cluster = Start();
+
+        Assert.Equal(read, JsonSerializer.Serialize(cluster.Client.ReadJson<Item>(sent), WithoutNulls));
+    }
+
     [Fact]
     public async Task Replicas_that_spell_a_result_differently_agree()
     {
@@ -81,6 +98,40 @@ public sealed class SpellingTests
         var document = $$"""{"tasks":[{{task}}],"output":"$OUTPUT[a]"}""";
         var run = await cluster.Client.SubmitAsync(new V1.SubmitWorkflowRequest { Document = document, InputJson = input });
         return (await cluster.Client.WaitAsync(run.WorkflowId, "", CancellationToken.None)).OutputJson;
+    }
+
+    [JsonDerivedType(typeof(BoxedItem), "boxed")]
+    public class Item
+    {
+        public int? Count { get; init; }
+
+        public decimal? Price { get; init; }
+
+        public JsonElement? Any { get; init; }
+
+        public ReadOnlyCollection<decimal>? Prices { get; init; }
+
+        public Dictionary<string, DayOfWeek>? Days { get; init; }
+
+        public Item? Next { get; init; }
+
+        public Code? Code { get; init; }
+    }
+
+    public sealed class BoxedItem : Item
+    {
+        public long Boxes { get; init; }
+    }
+
+    [JsonConverter(typeof(CodeConverter))]
+    public sealed record Code(int Value);
+
+    public sealed class CodeConverter : JsonConverter<Code>
+    {
+        public override Code Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => new(reader.GetInt32());
+
+        public override void Write(Utf8JsonWriter writer, Code value, JsonSerializerOptions options) =>
+            writer.WriteNumberValue(value.Value);
     }
 
     public sealed class Shop
