@@ -73,6 +73,21 @@ public sealed class AssignmentCheckTests
         Assert.StartsWith("a:b: 'x' must be a", ErrorFor(hello, bad));
     }
 
+    [Theory]
+    [InlineData("{ tenant: a, Tenant: b }", false, true), InlineData("{ Tenant: a, TENANT: b }", false, true)]
+    [InlineData("{ tenant: a, Tenant: a }", false, false), InlineData("{ Tenant: a, other: b, Other: c }", false, false)]
+    [InlineData("{ tenant: a, Tenant: b }", true, false)]
+    public void Different_values_under_names_that_a_handler_confuses_fail_the_attempt(string arguments, bool isCaseSensitive, bool fails)
+    {
+        var form = Json($"members: [{{ names: [tenant], case_sensitive: {(isCaseSensitive ? "true" : "false")} }}]").ToJsonString();
+        var hello = HelloOf(new("a:b") { Limits = new HandlerLimits("a:b") { RateBy = "tenant", ArgumentForm = form } });
+
+        var error = new AssignmentCheck(hello).FindError("a:b", Json(arguments));
+
+        if (fails) Assert.StartsWith("a:b: 'tenant' must not be given as both", error);
+        else Assert.Null(error);
+    }
+
     private static JsonObject Json(string yaml) => YamlDocumentReader.Read(Encoding.UTF8.GetBytes(yaml)).Root!.ToJsonObject();
 
     private static WorkerHello HelloOf(HandlerOffer handler) => new("w", [new("a", 1, [handler])], [], []);

@@ -125,8 +125,22 @@ internal sealed class ValueForm
         return normalized;
     }
 
-    private JsonNode? NormalizeIn(JsonObject members, Func<JsonNode?, JsonNode?> resolve) =>
-        Normalize(Find(members, _names) is { } name ? resolve(members[name]) : _default);
+    private JsonNode? NormalizeIn(JsonObject members, Func<JsonNode?, JsonNode?> resolve)
+    {
+        if (Find(members, _names) is not { } name) return Normalize(_default);
+        if (_reject is not null && !_isCaseSensitive) RejectOtherCases(members, name, _reject);
+        return Normalize(resolve(members[name]));
+    }
+
+    // Which of two such members a handler reads depends on their order and on its serializer.
+    private void RejectOtherCases(JsonObject members, string name, Action<string> reject)
+    {
+        foreach (var (other, value) in members)
+        {
+            if (other != name && other.Equals(name, StringComparison.OrdinalIgnoreCase) && !JsonNode.DeepEquals(value, members[name]))
+                reject($"{_name} must not be given as both '{name}' and '{other}'");
+        }
+    }
 
     // Python lists the fields that a model has got from their defaults. That list isn't a part of the value.
     private static JsonNode? WithoutUnsetMarkers(JsonNode? value) => value switch
