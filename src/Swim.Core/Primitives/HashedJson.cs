@@ -32,7 +32,8 @@ internal static class HashedJson
         return rewritten.WrittenSpan;
     }
 
-    private static string? Normalize(ReadOnlySpan<byte> number)
+    /// <summary>Returns the text to hash for one canonical number, or null if that is the number itself.</summary>
+    public static string? Normalize(ReadOnlySpan<byte> number)
     {
         if (!MayChange(number.TrimStart((byte)'-')) || number.Length > JsonNumber.DigitsMax) return null;
         var text = Encoding.ASCII.GetString(number);

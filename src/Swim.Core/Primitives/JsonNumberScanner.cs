@@ -35,10 +35,8 @@ internal static class JsonNumberScanner
         return false;
     }
 
-    private static int NumberLength(ReadOnlySpan<byte> text) =>
-        text.IndexOfAnyExcept(NumberCharacters) is >= 0 and var end ? end : text.Length;
-
-    private static int StringLength(ReadOnlySpan<byte> text)
+    /// <summary>Returns the length of the string at the start of the text, with its quotes.</summary>
+    public static int StringLength(ReadOnlySpan<byte> text)
     {
         for (var offset = 1; text[offset..].IndexOfAny((byte)'"', (byte)'\\') is >= 0 and var next;)
         {
@@ -49,4 +47,7 @@ internal static class JsonNumberScanner
 
         return text.Length;
     }
+
+    private static int NumberLength(ReadOnlySpan<byte> text) =>
+        text.IndexOfAnyExcept(NumberCharacters) is >= 0 and var end ? end : text.Length;
 }

@@ -38,12 +38,36 @@ internal sealed class JsonRewriter
     private int _memberCount;
     private int _length;
     private int _valueCount;
-    private bool _isCanonical;
+    private Form _form;
+
+    // How much longer the copied numbers are than their originals, and whether any string got other escapes.
+    private int _numberGrowth;
+    private bool _hasRespelledText;
 
     private JsonRewriter() => _byName = (left, right) => NameOf(left).SequenceCompareTo(NameOf(right));
 
+    private enum Form
+    {
+        Compact,
+        Canonical,
+        Hashed,
+    }
+
+    private ReadOnlySpan<byte> Written => _output.AsSpan(0, _length);
+
     /// <summary>Returns a copy that keeps the order of members and the spelling of numbers, or null if the JSON is invalid.</summary>
-    public static byte[]? Compact(ReadOnlySpan<byte> json) => (_cached ??= new()).Rewrite(json, isCanonical: false);
+    public static byte[]? Compact(ReadOnlySpan<byte> json) => Rewrite(json, Form.Compact)?.ToArray();
+
+    /// <summary>Returns the canonical form with the numbers of <see cref="HashedJson"/>. It is empty if the JSON is invalid.</summary>
+    /// <param name="json">The JSON.</param>
+    /// <param name="isCompact">True if the JSON is valid, and <see cref="Compact"/> wouldn't change it.</param>
+    public static ReadOnlyMemory<byte> Hashed(ReadOnlySpan<byte> json, out bool isCompact)
+    {
+        isCompact = false;
+        if (Rewrite(json, Form.Hashed) is not { } copy) return default;
+        isCompact = !copy._hasRespelledText && copy._length - copy._numberGrowth == json.Length;
+        return copy._output.Length > CachedBytesMax ? copy._output.AsMemory(0, copy._length) : copy.ToArray();
+    }
 
     /// <summary>Returns the canonical form. If the JSON is invalid or canonical already, returns <paramref name="json"/> itself.</summary>
     public static ReadOnlySpan<byte> Canonical(ReadOnlySpan<byte> json) => CanonicalIfDifferent(json) is { } other ? other : json;
@@ -59,25 +83,33 @@ internal sealed class JsonRewriter
     public static bool AreEqual(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>
         left.SequenceEqual(right) || Canonical(left).SequenceEqual(Canonical(right));
 
-    private static byte[]? CanonicalIfDifferent(ReadOnlySpan<byte> json) => (_cached ??= new()).Rewrite(json, isCanonical: true);
+    private static byte[]? CanonicalIfDifferent(ReadOnlySpan<byte> json) =>
+        Rewrite(json, Form.Canonical) is { } copy && !copy.Written.SequenceEqual(json) ? copy.ToArray() : null;
 
-    private byte[]? Rewrite(ReadOnlySpan<byte> json, bool isCanonical)
+    // Returns the instance that holds the copy until the thread's next call, or null if the JSON is invalid.
+    private static JsonRewriter? Rewrite(ReadOnlySpan<byte> json, Form form)
     {
-        if (json.IsEmpty || !Utf8.IsValid(json)) return null;
-        (_isCanonical, _length, _memberCount, _valueCount) = (isCanonical, 0, 0, 0);
+        var rewriter = _cached ??= new();
+        return rewriter.TryCopy(json, form) ? rewriter : null;
+    }
+
+    // A large buffer isn't cached, so it can be given away.
+    private byte[] ToArray() => _length == _output.Length && _length > CachedBytesMax ? _output : Written.ToArray();
+
+    private bool TryCopy(ReadOnlySpan<byte> json, Form form)
+    {
+        if (json.IsEmpty || !Utf8.IsValid(json)) return false;
+        (_form, _length, _memberCount, _valueCount, _numberGrowth, _hasRespelledText) = (form, 0, 0, 0, 0, false);
         if (_output.Length < json.Length) _output = GC.AllocateUninitializedArray<byte>(json.Length);
         try
         {
             var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = DepthMax });
-            if (!reader.Read() || !TryCopyValue(ref reader) || reader.Read()) return null;
-            var written = _output.AsSpan(0, _length);
-            if (isCanonical && written.SequenceEqual(json)) return null;
-            return _length == _output.Length && _length > CachedBytesMax ? _output : written.ToArray();
+            return reader.Read() && TryCopyValue(ref reader) && !reader.Read();
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
             // The reader reports invalid syntax and unpaired surrogates only by throwing.
-            return null;
+            return false;
         }
         finally
         {
@@ -130,7 +162,7 @@ internal sealed class JsonRewriter
 
         var members = _members.AsSpan(first.._memberCount);
         _memberCount = first;
-        if (!_isCanonical && members.Length <= PairwiseMembersMax)
+        if (_form == Form.Compact && members.Length <= PairwiseMembersMax)
         {
             if (HasDuplicate(members)) return false;
         }
@@ -139,7 +171,7 @@ internal sealed class JsonRewriter
             members.Sort(_byName);
             // Sorted names fail to ascend only if one appears twice.
             if (!AreAscending(members)) return false;
-            if (_isCanonical) Reorder(members, start);
+            if (_form != Form.Compact) Reorder(members, start);
         }
 
         Put('}');
@@ -188,9 +220,12 @@ internal sealed class JsonRewriter
         // A short number with at most two digits in its exponent is far from every limit.
         var isModest = text.Length < 100 && (exponent < 0 || text[(exponent + 1)..].TrimStart("+-"u8).Length <= 2);
         if (!isModest && !JsonNumber.Holds(Encoding.ASCII.GetString(text))) return false;
-        if (!_isCanonical) Put(text);
-        else if (exponent < 0) Put(TrimZeros(text));
-        else Put(Encoding.ASCII.GetBytes(JsonNumber.TextOf(Encoding.ASCII.GetString(text))));
+        var number = _form == Form.Compact ? text
+            : exponent < 0 ? TrimZeros(text)
+            : Encoding.ASCII.GetBytes(JsonNumber.TextOf(Encoding.ASCII.GetString(text)));
+        if (_form == Form.Hashed && HashedJson.Normalize(number) is { } hashed) number = Encoding.ASCII.GetBytes(hashed);
+        _numberGrowth += number.Length - text.Length;
+        Put(number);
         return true;
     }
 
@@ -204,9 +239,9 @@ internal sealed class JsonRewriter
     private ReadOnlySpan<byte> CopyString(scoped ref Utf8JsonReader reader)
     {
         Put('"');
+        var start = _length;
         if (!reader.ValueIsEscaped)
         {
-            var start = _length;
             Put(reader.ValueSpan);
             Put('"');
             return _output.AsSpan(start..(_length - 1));
@@ -222,6 +257,7 @@ internal sealed class JsonRewriter
         }
 
         Put(rest);
+        _hasRespelledText |= !Written[start..].SequenceEqual(reader.ValueSpan);
         Put('"');
         return text;
     }

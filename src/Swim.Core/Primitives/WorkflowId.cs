@@ -20,11 +20,15 @@ internal readonly record struct WorkflowId(ulong Place, ulong Content) : ICompar
 
     /// <summary>Creates the ID of a submission without a key, using <paramref name="random"/> as its placement hash.</summary>
     public static WorkflowId FromRandom(ulong random, ReadOnlySpan<byte> definition, ReadOnlySpan<byte> input) =>
-        new(random, ContentOf(definition, input));
+        FromHashed(random, definition, HashedFormOf(input));
 
     /// <summary>Creates the ID of a submission with a key. Every node computes the same ID.</summary>
     public static WorkflowId FromKey(string @namespace, string key, ReadOnlySpan<byte> definition, ReadOnlySpan<byte> input) =>
-        new(PlaceOf(@namespace, key), ContentOf(definition, input));
+        FromHashed(PlaceOf(@namespace, key), definition, HashedFormOf(input));
+
+    /// <summary>Creates the ID of a submission whose input is already in the form of <see cref="JsonRewriter.Hashed"/>.</summary>
+    public static WorkflowId FromHashed(ulong place, ReadOnlySpan<byte> definition, ReadOnlySpan<byte> input) =>
+        new(place, ContentOf(definition, input));
 
     /// <summary>Returns the placement hash for a namespace and an idempotency key.</summary>
     public static ulong PlaceOf(string @namespace, string key) => StableHash.Of($"{@namespace.Length}:{@namespace}:{key}");
@@ -64,12 +68,14 @@ internal readonly record struct WorkflowId(ulong Place, ulong Content) : ICompar
     private static bool TryParseHex(ReadOnlySpan<char> digits, out ulong value) =>
         ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out value);
 
-    // The hash is cryptographic, because it decides whether two submissions with the same key are the same. An input is
-    // stored as it was sent, but its spelling must not affect the ID.
+    // An input is stored as it was sent, but its spelling must not affect the ID.
+    private static ReadOnlySpan<byte> HashedFormOf(ReadOnlySpan<byte> input) =>
+        JsonRewriter.Hashed(input, out _) is { IsEmpty: false } hashed ? hashed.Span : HashedJson.Of(input);
+
+    // The hash is cryptographic, because it decides whether two submissions with the same key are the same.
     private static ulong ContentOf(ReadOnlySpan<byte> definition, ReadOnlySpan<byte> input)
     {
         definition = HashedJson.Of(definition);
-        input = HashedJson.Of(JsonRewriter.Canonical(input));
         var length = Encoding.ASCII.GetBytes(definition.Length.ToString(CultureInfo.InvariantCulture) + ":");
         var hash = _hash ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         hash.AppendData(length);

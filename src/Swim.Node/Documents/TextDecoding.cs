@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Unicode;
 using Swim.Core.Workflows;
 
 namespace Swim.Node.Documents;
@@ -14,6 +15,13 @@ internal static class TextDecoding
     /// </summary>
     public static string? Decode(byte[] buffer, int length, out string error)
     {
+        var bytes = buffer.AsSpan(0, length);
+        if (Utf8.IsValid(bytes) && !bytes.StartsWith(StrictUtf8.Preamble) && !bytes.Contains((byte)0))
+        {
+            error = "";
+            return StrictUtf8.GetString(bytes);
+        }
+
         using var reader = new StreamReader(new MemoryStream(buffer, 0, length, writable: false), StrictUtf8);
         try
         {
@@ -21,13 +29,13 @@ internal static class TextDecoding
             // UTF-16 without a byte order mark is often valid UTF-8, but full of null characters. After a UTF-16 or UTF-32 mark, the reader
             // replaces invalid bytes with U+FFFD instead of throwing.
             error = reader.CurrentEncoding is UTF8Encoding
-                ? text.Contains('\0', StringComparison.Ordinal) ? DescribeNonUtf8(buffer.AsSpan(0, length)) : ""
+                ? text.Contains('\0', StringComparison.Ordinal) ? DescribeNonUtf8(bytes) : ""
                 : text.AsSpan().ContainsAny('\0', '\uFFFD') ? $"is not valid {reader.CurrentEncoding.WebName}: save it as UTF-8" : "";
             return error.Length == 0 ? text : null;
         }
         catch (DecoderFallbackException)
         {
-            error = DescribeNonUtf8(buffer.AsSpan(0, length));
+            error = DescribeNonUtf8(bytes);
             return null;
         }
     }

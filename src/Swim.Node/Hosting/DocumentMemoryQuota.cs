@@ -14,20 +14,17 @@ internal sealed class DocumentMemoryQuota(MemoryShares shares)
     // A document is in memory as a tree, as a definition, and as the definition that is read back from its stored form.
     private const int Copies = 2;
 
+    // A rough estimate may be too high, so it is used only if it takes no more than one such part of the quota.
+    private const int PartsForRoughEstimate = 16;
+
     private readonly BufferQuota _quota = new(shares.OfWork);
 
     /// <summary>Estimates the memory that is needed to validate these JSON or YAML documents together.</summary>
-    public static long BytesFor(IEnumerable<string> texts) => Copies * texts.Sum(static text =>
+    public long BytesFor(IReadOnlyCollection<string> texts)
     {
-        // The parsers stop at their limits, which caps the estimate.
-        var isJson = text.AsSpan().TrimStart("\uFEFF \t\r\n") is ['{' or '[', ..];
-        var valuesMax = isJson ? DocumentLimits.JsonNodesMax : DocumentLimits.YamlNodesMax;
-        return Math.Min(JsonSize.InMemory(Encoding.UTF8.GetBytes(text)), (2L * text.Length) + (2L * valuesMax * JsonSize.OfValue));
-    });
-
-    /// <summary>Returns the memory that is needed to check a JSON value.</summary>
-    public static long BytesFor(ReadOnlySpan<byte> json) =>
-        Copies * Math.Min(JsonSize.InMemory(json), (2L * json.Length) + (2L * DocumentLimits.JsonNodesMax * JsonSize.OfValue));
+        var rough = Copies * texts.Sum(JsonSize.UpperBoundOf);
+        return rough <= shares.OfWork / PartsForRoughEstimate ? rough : Copies * texts.Sum(ExactSizeOf);
+    }
 
     /// <summary>Returns an error message if this many bytes exceed the whole quota. Otherwise, returns null.</summary>
     public string? FindTooLargeReason(long bytes) => bytes <= shares.OfWork ? null
@@ -38,4 +35,12 @@ internal sealed class DocumentMemoryQuota(MemoryShares shares)
     /// <summary>Waits until the memory is available, and reserves it until the result is disposed.</summary>
     public async ValueTask<IDisposable> ReserveAsync(long bytes, CancellationToken cancel) =>
         await _quota.ReserveAsync(bytes, cancel).ConfigureAwait(false);
+
+    private static long ExactSizeOf(string text)
+    {
+        // The parsers stop at their limits, which caps the estimate.
+        var isJson = text.AsSpan().TrimStart("\uFEFF \t\r\n") is ['{' or '[', ..];
+        var valuesMax = isJson ? DocumentLimits.JsonNodesMax : DocumentLimits.YamlNodesMax;
+        return Math.Min(JsonSize.InMemory(Encoding.UTF8.GetBytes(text)), (2L * text.Length) + (2L * valuesMax * JsonSize.OfValue));
+    }
 }

@@ -22,7 +22,8 @@ internal static class JobBody
     /// <summary>Reads one job into <paramref name="fields"/>. The body is optional, because the query can have all the fields.</summary>
     public static async Task ReadAsync(HttpRequest request, RequestFields fields)
     {
-        if (await RequestBody.ParseJsonAsync(request).ConfigureAwait(false) is not { } job) return;
+        if (await RequestBody.ValidateJsonAsync(request).ConfigureAwait(false) is not { } body) return;
+        var job = body.ToTree(ArgumentsProperty, depth: 0);
         EntryLimits.CheckJsonFields(LimitedFieldsOf(job));
         Read(job, fields);
     }
@@ -39,7 +40,7 @@ internal static class JobBody
     /// <summary>Reads a batch. Every job gets <paramref name="namespaceName"/>, unless that is null.</summary>
     public static async Task ReadBatchAsync(HttpRequest request, EnqueueJobsRequest batch, string? namespaceName)
     {
-        var body = await RequestBody.ParseJsonAsync(request).ConfigureAwait(false);
+        var body = (await RequestBody.ValidateJsonAsync(request).ConfigureAwait(false))?.ToTree(ArgumentsProperty, depth: 2);
         if (body is not { Members: [{ Name: "jobs", Value: { Kind: DocumentKind.List } jobs }] })
             throw ApiErrors.Invalid("""The body must have only a list of jobs, as in {"jobs": [{"handler": "mail:send"}]}.""");
         if (jobs.Items.Count > EntryLimits.BatchMax) throw EntryLimits.BatchTooLarge();
@@ -80,6 +81,7 @@ internal static class JobBody
     // Members keep their order, and numbers keep their spelling.
     private static string TextOf(DocumentNode arguments)
     {
+        if (arguments is { Kind: DocumentKind.Map, Written: [_, ..] unparsed }) return unparsed;
         var buffer = CanonicalBuffer.Rent();
         Write(buffer, arguments);
         return Encoding.UTF8.GetString(buffer.Finish());

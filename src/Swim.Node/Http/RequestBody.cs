@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
@@ -56,13 +57,13 @@ internal static class RequestBody
             text.AsSpan().Trim() is [] || (text.AsSpan().Trim() is ['{', .. var inner, '}'] && inner.IsWhiteSpace());
     }
 
-    /// <summary>Parses a JSON body. Returns null if the body is absent or blank.</summary>
-    public static async Task<DocumentNode?> ParseJsonAsync(HttpRequest request)
+    /// <summary>Reads and validates a JSON body. Returns null if the body is absent or blank.</summary>
+    public static async Task<UserJson?> ValidateJsonAsync(HttpRequest request)
     {
         if (!request.HasJsonContentType()) return HasBody(request) ? throw Unsupported("Content-Type must be application/json.") : null;
         var text = await ReadTextAsync(request).ConfigureAwait(false);
         if (string.IsNullOrWhiteSpace(text)) return null;
-        if (JsonDocumentReader.ReadText(text).TryGet(out var root, out var error)) return root;
+        if (UserJson.TryRead(text, out var json, out var error)) return json;
         throw error.Code == DocumentErrorCode.ResourceExhausted
             ? TooLarge(error.Message)
             : ApiErrors.Invalid($"The body is not valid JSON: {error}");
@@ -121,7 +122,8 @@ internal static class RequestBody
         if (request.HttpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
             limit.MaxRequestBodySize = BytesMax;
         using var bytes = new MemoryStream();
-        var buffer = new byte[16 << 10];
+        using var rented = MemoryPool<byte>.Shared.Rent(16 << 10);
+        var buffer = rented.Memory;
         var transfer = request.HttpContext.Features.Get<TransferMonitor>();
         // The size is checked here too. In an application, the server's limit may already be read-only, or middleware may decompress the
         // body.
@@ -130,7 +132,7 @@ internal static class RequestBody
             transfer?.EndWait(length);
             if (bytes.Length + length > BytesMax) throw TooLarge($"The body has more than {BytesMax} bytes. Pass large data by reference.");
             transfer?.OnArrived(bytes.Length + length);
-            bytes.Write(buffer, 0, length);
+            bytes.Write(buffer.Span[..length]);
             if (transfer is { Bytes: > 0 }) transfer.BeginWait();
         }
 

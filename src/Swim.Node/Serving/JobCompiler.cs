@@ -1,7 +1,7 @@
 using System.Text;
-using System.Text.Json;
 using Grpc.Core;
 using Swim.Client.Jobs;
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.V1;
 
@@ -39,12 +39,9 @@ internal sealed class JobCompiler(IApiNode node, WorkflowCompiler compiler)
     {
         Span<byte> names = stackalloc byte[Math.Min(arguments.Length, NameBytesMax)];
         var length = 0;
-        var reader = new Utf8JsonReader(arguments);
-        for (reader.Read(); reader.Read() && reader.TokenType == JsonTokenType.PropertyName; reader.Skip())
+        for (var members = new JsonMemberScanner(arguments); members.MoveNext(); length += members.QuotedName.Length)
         {
-            var name = arguments.AsSpan((int)reader.TokenStartIndex, reader.ValueSpan.Length + 2);
-            if (!name.TryCopyTo(names[length..])) return null;
-            length += name.Length;
+            if (!members.QuotedName.TryCopyTo(names[length..])) return null;
         }
 
         return Encoding.UTF8.GetString(names[..length]);
@@ -61,15 +58,20 @@ internal sealed class JobCompiler(IApiNode node, WorkflowCompiler compiler)
     private async ValueTask<CompiledWorkflow?> TryFillAsync(EnqueueJobRequest job, ServerCallContext context)
     {
         using var reservation = await compiler.ReserveIfLargeAsync([job.ArgumentsJson], context.CancellationToken).ConfigureAwait(false);
-        var arguments = JobRequestReader.ArgumentsOf(job);
+        // A due time becomes part of the input, so the arguments alone wouldn't give the ID.
+        ReadOnlyMemory<byte> hashed = default;
+        var arguments = JobDocument.WaitFieldOf(job) is null
+            ? JobRequestReader.ArgumentsOf(job, out hashed)
+            : JobRequestReader.ArgumentsOf(job);
         var key = job.ConcurrencyKey.Length > 0 ? job.ConcurrencyKey : null;
         var shape = new JobShape(job.Handler, NamesOf(arguments), JobDocument.WaitFieldOf(job), job.NeedsMajority, key is not null);
         var template = node.Documents.Jobs.Find(shape, node.ClusterSnapshot)
             ?? await CompileTemplateAsync(job, shape, arguments, context).ConfigureAwait(false);
         compiler.RequireGrants(template.Parsed, context);
-        if (template.WrapsArguments) arguments = JobRequestReader.Wrap(job, arguments);
+        if (template.WrapsArguments) (arguments, hashed) = (JobRequestReader.Wrap(job, arguments), default);
         var definition = WorkflowCompiler.Fill(template.With(SettingsOf(job)), job.Labels, key);
-        return definition is null ? null : new CompiledWorkflow(template.Parsed, definition, JobDocument.InputOf(job, arguments));
+        if (definition is null) return null;
+        return new CompiledWorkflow(template.Parsed, definition, JobDocument.InputOf(job, arguments)) { HashedInput = hashed };
     }
 
     private async Task<JobTemplate> CompileTemplateAsync(EnqueueJobRequest job, JobShape shape, byte[] json, ServerCallContext context)

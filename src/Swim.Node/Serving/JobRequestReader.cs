@@ -56,17 +56,16 @@ internal static class JobRequestReader
     }
 
     /// <summary>Returns the arguments as they are stored. The caller must have reserved the memory for parsing.</summary>
-    public static byte[] ArgumentsOf(EnqueueJobRequest job)
+    public static byte[] ArgumentsOf(EnqueueJobRequest job) =>
+        UserJson.TryRead(TextOf(job), out var json, out var error) ? AsObject(job, json) : throw InvalidArguments(error);
+
+    /// <summary>Also gets the form of the arguments that is hashed into an ID. It is empty if the same pass didn't produce it.</summary>
+    public static byte[] ArgumentsOf(EnqueueJobRequest job, out ReadOnlyMemory<byte> hashed)
     {
-        if (!UserJson.TryRead(string.IsNullOrWhiteSpace(job.ArgumentsJson) ? "{}" : job.ArgumentsJson, out var json, out var error))
-            throw InvalidArguments(error);
-        return json.Bytes[0] switch
-        {
-            (byte)'{' => WithinLimit(job, json.Bytes),
-            (byte)'n' => [.. "{}"u8],
-            _ => throw ApiErrors.Invalid($"The arguments must be a JSON object, but they are {json.Outline(0)!.Describe()}. "
-                + "Name each argument, as in {\"orderId\": 7}."),
-        };
+        if (!UserJson.TryRead(TextOf(job), out var json, out hashed, out var error)) throw InvalidArguments(error);
+        var arguments = AsObject(job, json);
+        if (arguments != json.Bytes) hashed = default;
+        return arguments;
     }
 
     /// <summary>Wraps a job's arguments as one value, and validates them again, because they become deeper and larger.</summary>
@@ -74,6 +73,16 @@ internal static class JobRequestReader
         UserJson.TryRead(JobArguments.Wrap(arguments), out var json, out var error)
             ? WithinLimit(job, json.Bytes)
             : throw InvalidArguments(error);
+
+    private static string TextOf(EnqueueJobRequest job) => string.IsNullOrWhiteSpace(job.ArgumentsJson) ? "{}" : job.ArgumentsJson;
+
+    private static byte[] AsObject(EnqueueJobRequest job, UserJson json) => json.Bytes[0] switch
+    {
+        (byte)'{' => WithinLimit(job, json.Bytes),
+        (byte)'n' => [.. "{}"u8],
+        _ => throw ApiErrors.Invalid($"The arguments must be a JSON object, but they are {json.Outline(0)!.Describe()}. "
+            + "Name each argument, as in {\"orderId\": 7}."),
+    };
 
     private static byte[] WithinLimit(EnqueueJobRequest job, byte[] arguments) => arguments.Length <= WorkflowLimits.ArgumentsBytesMax
         ? arguments

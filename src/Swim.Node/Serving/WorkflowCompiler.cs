@@ -28,7 +28,15 @@ internal sealed record WorkflowSource(string Document, string Format, IReadOnlyD
 }
 
 /// <summary>A validated workflow, with its canonical definition and its input as they are stored.</summary>
-internal sealed record CompiledWorkflow(ParsedDocument Parsed, byte[] Definition, byte[] Input);
+internal sealed record CompiledWorkflow(ParsedDocument Parsed, byte[] Definition, byte[] Input)
+{
+    /// <summary>The input in the form that is hashed. It is empty unless validating the input has produced it.</summary>
+    public ReadOnlyMemory<byte> HashedInput { private get; init; }
+
+    /// <summary>Returns the ID that the workflow has with this placement hash.</summary>
+    public WorkflowId IdAt(ulong place) =>
+        HashedInput.IsEmpty ? WorkflowId.FromRandom(place, Definition, Input) : WorkflowId.FromHashed(place, Definition, HashedInput.Span);
+}
 
 /// <summary>
 /// Parses and validates workflow documents for this cluster, and converts them to the canonical form that is stored. It caches the results,
@@ -265,8 +273,8 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
 
     private string[] WarningsOf(ParsedDocument parsed) => parsed.Warnings ??= [.. _pools.Warnings(parsed.Definition)];
 
-    private ValueTask<IDisposable> ReserveAsync(IEnumerable<string> texts, CancellationToken cancel) =>
-        ReserveAsync(DocumentMemoryQuota.BytesFor(texts), cancel);
+    private ValueTask<IDisposable> ReserveAsync(IReadOnlyCollection<string> texts, CancellationToken cancel) =>
+        ReserveAsync(node.DocumentMemory.BytesFor(texts), cancel);
 
     private ValueTask<IDisposable> ReserveAsync(long bytes, CancellationToken cancel) =>
         node.DocumentMemory.FindTooLargeReason(bytes) is { } reason

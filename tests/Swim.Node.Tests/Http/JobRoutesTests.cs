@@ -32,6 +32,8 @@ public sealed class JobRoutesTests(LiveNode node) : IClassFixture<LiveNode>
     [InlineData("""{"handler":"shell:exec"}""", "built-in tool")]
     [InlineData("""{"handler":"a:b","atempts":1}""", "attempts")]
     [InlineData("""{"handler":"a:b","arguments":[1]}""", "must be a JSON object")]
+    [InlineData("""{"handler":"a:b","arguments":"{}"}""", "must be a JSON object")]
+    [InlineData("""{"handler":"a:b","arguments":{"a":{"b":1,"b":2}}}""", "appears twice")]
     [InlineData("""{"handler":"a:b","arguments_json":"{"}""", "arguments_json, line 1")]
     [InlineData("""{"handler":"a:b","delay_ms":1,"at_unix_ms":1}""", "Set delay_ms or at_unix_ms, not both")]
     [InlineData("""{"handler":"a:b","delay_ms":"9223372036854775807"}""", "delay_ms (9223372036854775807) can be up to 3650 days")]

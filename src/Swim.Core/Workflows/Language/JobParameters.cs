@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Workflows;
 
@@ -9,8 +10,6 @@ namespace Swim.Core.Workflows;
 /// </summary>
 internal sealed class JobParameters
 {
-    private static readonly JsonReaderOptions Options = new() { MaxDepth = DocumentLimits.DepthMax };
-
     // The arguments' names, or null if any argument isn't such a reference.
     private readonly HashSet<string>? _names;
 
@@ -24,8 +23,8 @@ internal sealed class JobParameters
     public bool AreInputMembers => _names is { Count: > 0 };
 
     /// <summary>
-    /// Returns the input without the members that aren't arguments, such as a due time. Returns null if the input is too large, malformed
-    /// or missing an argument, in which case the caller resolves the references instead.
+    /// Returns the input without the members that aren't arguments, such as a due time. Returns null if the input is too large, isn't an
+    /// object or lacks an argument, in which case the caller resolves the references instead. The values were validated at submission.
     /// </summary>
     public ReadOnlyMemory<byte>? ArgumentsIn(ReadOnlyMemory<byte> input)
     {
@@ -61,20 +60,16 @@ internal sealed class JobParameters
     // argument is missing.
     private int? CopyArguments(ReadOnlySpan<byte> input, CanonicalBuffer? destination)
     {
-        var reader = new Utf8JsonReader(input, Options);
+        var scanner = new JsonMemberScanner(input);
         var (members, found) = (0, 0);
-        if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject) return null;
-        for (; reader.Read() && reader.TokenType == JsonTokenType.PropertyName; members++)
+        for (; scanner.MoveNext(); members++)
         {
-            var start = (int)reader.TokenStartIndex;
-            var isArgument = _names!.Contains(reader.GetString()!);
-            reader.Skip();
-            if (!isArgument) continue;
+            if (!_names!.Contains(scanner.GetName())) continue;
             found++;
             destination?.Item();
-            destination?.Raw(input[start..(int)reader.BytesConsumed]);
+            destination?.Raw(scanner.Member);
         }
 
-        return found == _names!.Count && !reader.Read() ? members : null;
+        return found == _names!.Count && scanner.IsAtEnd ? members : null;
     }
 }

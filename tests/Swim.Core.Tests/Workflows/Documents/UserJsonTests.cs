@@ -20,7 +20,7 @@ public sealed class UserJsonTests
     private static readonly string[] Characters =
     [
         "a", "b", "A", " ", "1", "!", "é", "\uE000", "😀", "\u007f", @"\u0061", @"\u00E9", @"\ud83d\uDE00", @"\n", @"\u000A", @"\u001F",
-        @"\b", @"\f", @"\r", @"\t", @"\u0000", @"\/", @"\\", @"\""", @"\u0022", @"\u005c",
+        @"\b", @"\f", @"\r", @"\t", @"\u0000", @"\/", @"\\", @"\""", @"\u0022", @"\u005c", "{", "]", ",",
     ];
 
     private static readonly string[] Insertions =
@@ -85,6 +85,17 @@ public sealed class UserJsonTests
         Assert.Equal(sent, json.Bytes);
     }
 
+    [Fact]
+    public void Validating_and_hashing_allocate_one_copy_each()
+    {
+        var sent = $$"""{"n":1.50,"text":"{{new string('a', 500_000)}}"}""";
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.True(UserJson.TryRead(sent, out var json, out var hashed, out _));
+        var id = WorkflowId.FromHashed(0, "{}"u8, hashed.Span);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 2.5 * sent.Length);
+        Assert.Equal(WorkflowId.FromRandom(0, "{}"u8, json.Bytes), id);
+    }
+
     // Returns true if the JSON is valid.
     private static bool Compare(byte[] sent)
     {
@@ -97,8 +108,29 @@ public sealed class UserJsonTests
         Assert.Equal(tree.ToJsonNode()?.ToJsonString(), JsonDocumentReader.Read(json.Bytes).Root!.ToJsonNode()?.ToJsonString());
         var hash = Convert.ToHexString(SHA256.HashData([.. "2:{}"u8, .. HashedJson.Of(canonical)]), 0, 8);
         Assert.Equal(hash, WorkflowId.FromRandom(0, "{}"u8, json.Bytes).Content.ToString("X16", CultureInfo.InvariantCulture));
+        Assert.True(UserJson.TryRead(Encoding.UTF8.GetString(sent), out var inOnePass, out var hashed, out _));
+        Assert.Equal(json.Bytes, inOnePass.Bytes);
+        Assert.Equal(sent.AsSpan().StartsWith("\uFEFF"u8) ? [] : HashedJson.Of(canonical).ToArray(), hashed.ToArray());
+        JsonRewriter.Hashed(json.Bytes, out var isCompact);
+        Assert.True(isCompact);
+        Assert.InRange(JsonSize.InMemory(sent), 0, JsonSize.UpperBoundOf(Encoding.UTF8.GetString(sent)));
+        if (tree.Kind == DocumentKind.Map) CompareMembers(tree, json.Bytes);
         for (var depth = 0; depth < 4; depth++) Assert.Equal(ShapeOf(tree, depth), ShapeOf(json.Outline(depth)!, depth));
         return isValid;
+    }
+
+    private static void CompareMembers(DocumentNode tree, byte[] json)
+    {
+        var (names, members) = (new List<string>(), new List<string>());
+        var scanner = new JsonMemberScanner(json);
+        while (scanner.MoveNext())
+        {
+            names.Add(scanner.GetName());
+            members.Add(Encoding.UTF8.GetString(scanner.Member));
+        }
+
+        Assert.Equal(tree.Members.Select(static member => member.Name), names);
+        Assert.Equal(Encoding.UTF8.GetString(json), $"{{{string.Join(',', members)}}}");
     }
 
     private static string ShapeOf(DocumentNode value, int depth) => value.Describe() + (depth == 0 ? "" : "("

@@ -18,6 +18,7 @@ internal sealed class LogRecordBuilder
     private const int Fields = 5;
     private const int BufferBytes = 4 * 1024;
     private const int BufferBytesMax = 1024 * 1024;
+    private const int CellOverheadBytes = 128;
     private readonly HashSet<int> _buckets = [];
     private readonly Dictionary<int, LocalWriteBatch> _localWritesByBucket = [];
     private readonly List<DeltaFrame> _receivedFrames = [];
@@ -25,6 +26,7 @@ internal sealed class LogRecordBuilder
     private readonly SortedDictionary<int, ulong> _lastSeqByDroppedBucket = [];
     private readonly List<int> _sortBuffer = [];
     private ArrayBufferWriter<byte> _buffer = new(BufferBytes);
+    private long _localPayloadBytes;
 
     /// <summary>True while the record has no changes.</summary>
     public bool IsEmpty => _buckets.Count == 0;
@@ -63,6 +65,7 @@ internal sealed class LogRecordBuilder
         var isFirst = !_localWritesByBucket.TryGetValue(bucket, out var writes);
         if (isFirst) _buckets.Add(bucket);
         (writes ?? (_localWritesByBucket[bucket] = new LocalWriteBatch())).Add(cell);
+        _localPayloadBytes += cell.Payload.Length;
         return isFirst;
     }
 
@@ -117,6 +120,7 @@ internal sealed class LogRecordBuilder
         _receivedFrames.Clear();
         _purges.Clear();
         _lastSeqByDroppedBucket.Clear();
+        _localPayloadBytes = 0;
         HasRemoval = false;
         VoterRoll = null;
     }
@@ -141,6 +145,10 @@ internal sealed class LogRecordBuilder
     {
         if (_buffer.Capacity > BufferBytesMax) _buffer = new ArrayBufferWriter<byte>(BufferBytes);
         _buffer.ResetWrittenCount();
+
+        // Growing by doubling would allocate up to four times the size of a large value.
+        if (_localPayloadBytes > _buffer.Capacity)
+            _buffer.GetSpan((int)_localPayloadBytes + (CellOverheadBytes * CountCells(localFrames)) + BufferBytes);
         var writer = new MessagePackWriter(_buffer);
         writer.WriteArrayHeader(VoterRoll is null ? Fields : Fields + 1);
         writer.Write(writerId);

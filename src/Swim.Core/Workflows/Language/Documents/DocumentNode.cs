@@ -93,6 +93,9 @@ internal sealed class DocumentNode
     public static DocumentNode Map(IReadOnlyList<DocumentMember> members, int line, int column) =>
         new(DocumentKind.Map, line, column) { Members = members };
 
+    /// <summary>Creates an object that has its JSON in <see cref="Written"/> instead of having members.</summary>
+    public static DocumentNode Unparsed(string json, int line, int column) => new(DocumentKind.Map, line, column) { Written = json };
+
     /// <summary>Returns the value of a member, or null if there is none. The cost doesn't grow with the number of members.</summary>
     public DocumentNode? Find(string name)
     {

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 
 namespace Swim.Core.Workflows;
 
@@ -25,6 +26,14 @@ internal static class JsonSize
         }
 
         return bytes;
+    }
+
+    /// <summary>Returns at least <see cref="InMemory"/>, and is much faster, because it also counts the delimiters in strings.</summary>
+    public static long UpperBoundOf(string json)
+    {
+        var text = json.AsSpan();
+        var values = 1L + text.Count(',') + text.Count(':') + text.Count('[') + text.Count('{');
+        return (2L * Encoding.UTF8.GetByteCount(json)) + (values * OfValue);
     }
 
     private static ReadOnlySpan<byte> SkipString(ReadOnlySpan<byte> json)

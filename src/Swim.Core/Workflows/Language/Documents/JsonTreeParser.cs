@@ -39,6 +39,9 @@ internal ref struct JsonTreeParser
         _reader = new Utf8JsonReader(utf8, new JsonReaderOptions { MaxDepth = DocumentLimits.DepthMax + 2 });
     }
 
+    /// <summary>The member whose object is kept as text, and the depth of its parent. The JSON must have been validated.</summary>
+    public (string Name, int Depth)? Unparsed { get; init; }
+
     /// <summary>The reason why <see cref="ReadDocument"/> returned null.</summary>
     public DocumentError? Error { get; private set; }
 
@@ -131,11 +134,20 @@ internal ref struct JsonTreeParser
                 return Fail(offset, $"The name '{DocumentPath.Shorten(name)}' appears twice in this object: remove one.");
             _reader.Read();
             _path.Add((name, 0));
-            if (ReadValue(depth + 1) is not { } value) return null;
+            var isUnparsed = _reader.TokenType == JsonTokenType.StartObject && Unparsed == (name, depth);
+            if ((isUnparsed ? SkipObject() : ReadValue(depth + 1)) is not { } value) return null;
             members.Add(new DocumentMember(name, nameLine, nameColumn, value));
             _path.RemoveAt(_path.Count - 1);
         }
         return DocumentNode.Map(members, line, column);
+    }
+
+    private DocumentNode SkipObject()
+    {
+        var offset = (int)_reader.TokenStartIndex;
+        var (line, column) = LocationOf(offset);
+        _reader.Skip();
+        return DocumentNode.Unparsed(System.Text.Encoding.UTF8.GetString(_utf8[offset..(int)_reader.BytesConsumed]), line, column);
     }
 
     private DocumentNode? ReadNumber(int offset, int line, int column)

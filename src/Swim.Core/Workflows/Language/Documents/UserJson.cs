@@ -46,6 +46,27 @@ internal readonly struct UserJson
         return TryRead(fits ? utf8[..length] : Encoding.UTF8.GetBytes(text), out json, out error);
     }
 
+    /// <summary>
+    /// Validates a string, and gets the form of <see cref="JsonRewriter.Hashed"/> from the same pass. That form is empty if the text starts
+    /// with a byte order mark. Only text with white space or other escapes needs a second pass.
+    /// </summary>
+    public static bool TryRead(
+        string text, out UserJson json, out ReadOnlyMemory<byte> hashed, [NotNullWhen(false)] out DocumentError? error)
+    {
+        var (utf8, isCompact) = (Encoding.UTF8.GetBytes(text), false);
+        hashed = utf8.Length > DocumentLimits.JsonBytesMax ? default : JsonRewriter.Hashed(utf8, out isCompact);
+        if (!isCompact) return TryRead(utf8, out json, out error);
+        json = new UserJson(utf8);
+        error = null;
+        return true;
+    }
+
+    /// <summary>
+    /// Returns the data as a tree. In the objects at <paramref name="depth"/>, an object in the member <paramref name="unparsed"/> becomes
+    /// <see cref="DocumentNode.Unparsed"/>. The root has depth 0.
+    /// </summary>
+    public DocumentNode ToTree(string unparsed, int depth) => new JsonTreeParser(Bytes) { Unparsed = (unparsed, depth) }.ReadDocument()!;
+
     /// <summary>Returns the data as the input against which a document is validated. Its nodes are created on demand.</summary>
     public RunInput ToRunInput() => new(IsGiven, IsGiven ? JsonNode.Parse(Bytes) : null);
 
