@@ -73,10 +73,10 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         var compiled = job is null
             ? _compiler.CompileSharedAsync((SubmitWorkflowRequest)request, context)
             : Jobs.CompileAsync(job, context);
-        var (document, definition, inputBytes) = await compiled.ConfigureAwait(false);
-        var id = request.IdempotencyKey.Length > 0
-            ? WorkflowId.FromKey(@namespace, request.IdempotencyKey, definition, inputBytes)
-            : WorkflowId.FromRandom(WorkflowId.PlaceOf(@namespace, node.NewKeyIn(@namespace)), definition, inputBytes);
+        var workflow = await compiled.ConfigureAwait(false);
+        var (document, definition, inputBytes) = workflow;
+        var placementKey = request.IdempotencyKey.Length > 0 ? request.IdempotencyKey : node.NewKeyIn(@namespace);
+        var id = workflow.IdAt(WorkflowId.PlaceOf(@namespace, placementKey));
         var command = new SubmitCommand(id, @namespace, request.IdempotencyKey, definition, inputBytes, ProtoMapping.FromProto(request.Ack))
         {
             Options = options,
