@@ -19,6 +19,9 @@ internal sealed class ArgumentCheck(IEnumerable<WorkerGroup> groups)
     private readonly Dictionary<string, List<ArgumentSchema>> _schemasByTool = [];
     private readonly Stopwatch _elapsed = new();
 
+    /// <summary>Returns true if <see cref="Validate"/> can find errors for this tool.</summary>
+    public bool AppliesTo(string tool) => SchemasOf(tool).Count > 0;
+
     /// <summary>
     /// Returns no errors if any version of the tool might accept the arguments. Otherwise, returns the errors for the version that fits
     /// best.

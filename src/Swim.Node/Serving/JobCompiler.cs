@@ -3,6 +3,7 @@ using Grpc.Core;
 using Swim.Client.Jobs;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
+using Swim.Node.Calls;
 using Swim.V1;
 
 namespace Swim.Node.Serving;
@@ -68,6 +69,9 @@ internal sealed class JobCompiler(IApiNode node, WorkflowCompiler compiler)
         var template = node.Documents.Jobs.Find(shape, node.ClusterSnapshot)
             ?? await CompileTemplateAsync(job, shape, arguments, context).ConfigureAwait(false);
         compiler.RequireGrants(template.Parsed, context);
+        if (template is { HasSchema: true, WrapsArguments: false }
+            && compiler.PoolsFor(context).ValidateArguments(job.Handler, arguments) is [_, ..] faults)
+            throw ApiErrors.Invalid($"The schema of {job.Handler} rejects the job: {faults[0].Message}");
         if (template.WrapsArguments) (arguments, hashed) = (JobRequestReader.Wrap(job, arguments), default);
         var definition = WorkflowCompiler.Fill(template.With(SettingsOf(job)), job.Labels, key);
         if (definition is null) return null;
@@ -88,7 +92,10 @@ internal sealed class JobCompiler(IApiNode node, WorkflowCompiler compiler)
         var document = JobDocument.Write(withoutOptions, arguments);
         var snapshot = node.ClusterSnapshot;
         var (parsed, isValidForEveryone) = await compiler.ReadJobAsync(document, context).ConfigureAwait(false);
-        var template = new JobTemplate(parsed, wrapsArguments: arguments.Input != json, snapshot);
+        var template = new JobTemplate(parsed, wrapsArguments: arguments.Input != json, snapshot)
+        {
+            HasSchema = compiler.PoolsFor(context).HasSchema(job.Handler),
+        };
         if (isValidForEveryone) node.Documents.Jobs.Add(shape, template);
         return template;
     }

@@ -60,6 +60,9 @@ internal sealed class JobTemplate(ParsedDocument parsed, bool wrapsArguments, Cl
 
     public ClusterSnapshot Snapshot => snapshot;
 
+    /// <summary>True if the handler's workers have a schema, against which each job's arguments must be validated.</summary>
+    public bool HasSchema { get; init; }
+
     /// <summary>Returns the document with a job's own settings.</summary>
     public ParsedDocument With(JobSettings settings)
     {

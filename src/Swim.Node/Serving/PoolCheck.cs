@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Grpc.Core;
 using Swim.Core.Membership;
 using Swim.Core.Scheduling;
@@ -45,6 +46,15 @@ internal sealed class PoolCheck(IApiNode node, HandlerScope scope)
         };
         return WorkflowDocument.Read(document, format, options, included);
     }
+
+    /// <summary>Returns true if all current workers of a handler have a schema for its arguments.</summary>
+    public bool HasSchema(string tool) => new ArgumentCheck(Groups).AppliesTo(tool);
+
+    /// <summary>Returns the errors in the values of a job's arguments, to which its document only refers.</summary>
+    public IReadOnlyList<SchemaFault> ValidateArguments(string tool, ReadOnlySpan<byte> json) =>
+        scope.Has(tool) && CanonicalJson.TryRead(json, out var parsed) && parsed is JsonObject arguments
+            ? new ArgumentCheck(Groups).Validate(tool, arguments)
+            : [];
 
     /// <summary>Returns warnings about tasks that would wait for a worker, and about likely mistakes.</summary>
     public IEnumerable<string> Warnings(WorkflowDefinition definition, ReadOnlyMemory<byte> input = default) =>

@@ -118,6 +118,10 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
         return (parsed, pools.IsValidForEveryone(parsed.Definition));
     }
 
+    /// <summary>Returns the checks against the handlers that the caller may know about.</summary>
+    public PoolCheck PoolsFor(ServerCallContext context) =>
+        HandlerScope.Of(context) is { IsLimited: true } scope ? new(node, scope) : _pools;
+
     /// <summary>Parses a document, unless it is cached. The caller must have reserved the memory for parsing.</summary>
     public ValueTask<ParsedDocument> FindOrReadAsync(WorkflowSource source, RunInput input, CancellationToken cancel) =>
         FindOrReadAsync(source, input, WorkerPools, cancel);
@@ -180,9 +184,6 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
         CanonicalWorkflow.CheckSize(compiled.Definition, compiled.Input) is { } tooLarge
             ? throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString())
             : compiled;
-
-    private PoolCheck PoolsFor(ServerCallContext context) =>
-        HandlerScope.Of(context) is { IsLimited: true } scope ? new(node, scope) : _pools;
 
     private async ValueTask<CompiledWorkflow> CompileAsync(
         WorkflowSource source, Func<ParsedDocument, ParsedDocument> authorize, PoolCheck pools, CancellationToken cancel)

@@ -55,6 +55,16 @@ test('a result is unmarked only if its handler says so', () => {
   assert.deepEqual(declared({ sensitiveResult: false }), []);
 });
 
+test('a validator in place of a JSON Schema is rejected', () => {
+  class ObjectValidator {
+    type = 'object';
+    parse() {}
+  }
+
+  assert.throws(() => handler('a:sign-up', { inputSchema: new ObjectValidator() }, () => {}), /must be a JSON Schema as plain data/);
+  assert.ok(handler('a:sign-up', { inputSchema: { type: 'object', properties: { parse: { type: 'string' } } } }, () => {}));
+});
+
 test('a job has the marks of its handler and its caller', () => {
   const reset = handler('a:reset', { sensitive: ['token'] }, () => {});
 

@@ -1,4 +1,4 @@
-import { checkOptions, count, duration, flag, isRecord, record, rule, text, texts, type Checks } from '../util/checks.js';
+import { checkOptions, count, duration, flag, isRecord, rule, text, texts, type Checks } from '../util/checks.js';
 import type { Duration } from '../util/duration.js';
 import type { ArgumentsCheck } from '../util/json-types.js';
 import type { ChildWorkflow } from './child-workflow.js';
@@ -90,6 +90,12 @@ const checkName = rule(
 );
 const checkFunction = rule('a function', (value) => typeof value === 'function');
 
+// A validator, such as a Zod schema, would be written as JSON that has no rules.
+const checkSchema = rule(
+  'a JSON Schema as plain data, such as the result of z.toJSONSchema(schema)',
+  (value) => isRecord(value) && !['parse', 'validate', '~run'].some((method) => typeof value[method] === 'function'),
+);
+
 const CHECKS: Checks<HandlerOptions> = {
   attempts: count,
   timeout: duration,
@@ -110,7 +116,7 @@ const CHECKS: Checks<HandlerOptions> = {
   ),
   sensitiveResult: flag,
   aliases: texts,
-  inputSchema: record,
+  inputSchema: checkSchema,
 };
 
 // Arguments without a type annotation have the type `any`, as the result of JSON.parse does, so that JavaScript can destructure them.
