@@ -2,7 +2,6 @@ using Grpc.Core;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Node.Calls;
-using Swim.Node.Hosting;
 using Swim.Node.Security.Access;
 using Swim.V1;
 
