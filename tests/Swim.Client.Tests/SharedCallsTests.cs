@@ -9,7 +9,7 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Client.Tests;
 
 /// <summary>Concurrent jobs share calls, but each has the outcome of a call of its own. Time passes only when a test says so.</summary>
-public sealed class SharedCallsTests : IAsyncLifetime
+public sealed class SharedCallsTests : IAsyncLifetime, IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
@@ -32,9 +32,10 @@ public sealed class SharedCallsTests : IAsyncLifetime
     {
         _release.TrySetResult();
         _unstick.TrySetResult();
-        _client.Dispose();
         await _node.DisposeAsync();
     }
+
+    public void Dispose() => _client.Dispose();
 
     [Fact]
     public async Task A_lone_job_leaves_at_once()
