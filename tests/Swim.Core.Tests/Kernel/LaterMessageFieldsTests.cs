@@ -25,9 +25,10 @@ public sealed class LaterMessageFieldsTests
     [Fact]
     public void Every_type_of_command_is_read_with_more_fields()
     {
-        var withAllFields = new Forward(1, new GetCommand("default", default, default) { AcceptsDelta = true, OmitsOutputs = true });
+        var get = new GetCommand("default", default, default) { OmitsOutputs = true };
+        Forward[] withAllFields = [new(1, get), new(1, get with { AcceptsDelta = true })];
         var masked = new Forward(1, new InputCommand("default", default, "t", 2) { MaskedTask = "t" });
-        var longest = LongestOfEachType(PeerSamples.All().OfType<Forward>().Concat([withAllFields, masked]), 2);
+        var longest = LongestOfEachType(PeerSamples.All().OfType<Forward>().Concat([.. withAllFields, masked]), 2);
         Assert.Equal(Enum.GetValues<CommandType>().Length, longest.Count);
         Assert.All(longest, static message => AssertSkips(message, 2));
     }
