@@ -39,7 +39,7 @@ public sealed class FailureArgumentTests
         await cluster.AdvanceAsync(TimeSpan.FromMinutes(2));
 
         Assert.Equal(
-            ["9", "null", """{"order":8}""", """{"text":"hi","to":"ann"}""", "{}"],
+            ["9", "null", """{"order":8}""", """{"to":"ann","text":"hi"}""", "{}"],
             journal.Lines.SkipLast(1).Order(StringComparer.Ordinal));
         Assert.Equal(Clusters.Start.AddMinutes(1), await _failures[^1].ArgumentAsync<DateTimeOffset>("tick"));
     }

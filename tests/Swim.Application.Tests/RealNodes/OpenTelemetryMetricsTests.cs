@@ -29,7 +29,8 @@ public sealed class OpenTelemetryMetricsTests
         // A counter or a histogram may have got its first sample in between.
         Collect(app);
 
-        var names = page.Where(static line => line.StartsWith("# TYPE ", StringComparison.Ordinal))
+        // The metrics of the process are only on the page, because an application's exporter has the runtime's own.
+        var names = page.Where(static line => line.StartsWith("# TYPE swim_", StringComparison.Ordinal))
             .Select(static line => line.Split(' ')[2]);
         var sampled = page.Select(static line => line.Split(' ', '{')[0]).ToHashSet();
         var shown = names.Where(name => sampled.Contains(name) || sampled.Contains($"{name}_count")).ToList();

@@ -18,7 +18,7 @@ public sealed class McpStdioTests
         Assert.Equal("3", $"{OutputOf(await cluster.RunAsync("mcp/s:add", "arguments: { a: 1, b: 2 }"))["json"]!["sum"]}");
         Assert.Equal("YWJj", $"{OutputOf(await cluster.RunAsync("mcp/s:picture"))["content"]![0]!["data"]}");
         var named = await cluster.RunAsync("mcp/s:variable", "arguments: { name: COLOUR }");
-        Assert.Equal("""{"content":[],"json":null,"text":"grün"}""", named.OutputJson);
+        Assert.Equal("""{"text":"grün","json":null,"content":[]}""", named.OutputJson);
         Assert.Contains("not set", (await cluster.RunAsync("mcp/s:variable", "arguments: { name: SECRET_OF_THE_NODE }")).OutputJson);
         var refused = (await cluster.RunAsync("mcp/s:refuse")).Error;
         Assert.Equal(("MCP_TOOL_ERROR", true), (refused.Code, refused.Message.Contains("Out of paper.")));

@@ -82,7 +82,7 @@ public sealed class MethodStreamTests(TwoNodes nodes)
         Assert.Equal((true, true, first.Assignment.Decide.Id), (page.FromStart, page.More, Assert.Single(page.Decisions).Id));
         page = await worker.ReadAsync(third.Token, page.Decisions[0].Id);
         Assert.Equal((false, false, third.Assignment.Decide.After), (page.FromStart, page.More, Assert.Single(page.Decisions).Id));
-        Assert.Equal("""{"a":2,"n":1}""", page.Decisions[0].Commands[0].Json);
+        Assert.Equal("""{"n":1,"a":2}""", page.Decisions[0].Commands[0].Json);
 
         Assert.Contains("holds no decision", (await stranger.ReadAsync(third.Token)).Error);
         await worker.SendAsync(new() { Token = third.Token, Decided = new() { Commands = { new DecisionCommand { Kind = Kind.Return } } } });
