@@ -22,7 +22,7 @@ public sealed class MethodPageTests(Chromium chromium)
         await run.SignalAsync("aproval", "true");
         await using var tab = await OpenAsync(app);
         await tab[$"#run-{run.Id} strong"].ClickAsync();
-        await tab.SeesAsync("#step-1", $"note: \"{Markup}\", order: 7");
+        await tab.SeesAsync("#step-1", $"order: 7, note: \"{Markup}\"");
         await tab.SeesAsync("#step-1", "→ \"p7\"");
         await tab.SeesAsync("#step-1", "MethodPageTests.cs:");
         await tab.SeesAsync("#step-2", $"NO_ADDRESS {Markup}");

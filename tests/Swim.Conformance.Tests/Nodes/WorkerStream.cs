@@ -28,6 +28,8 @@ internal sealed class WorkerStream(ScriptedNode node, WorkerHello hello, string?
 
     public bool IsDrained { get; set; }
 
+    public bool SupportsOutputs { get; set; }
+
     public void Send(NodeMessage message) => _outgoing.Writer.TryWrite(message);
 
     /// <summary>Sends a ping, and returns its index on this stream.</summary>
@@ -35,7 +37,9 @@ internal sealed class WorkerStream(ScriptedNode node, WorkerHello hello, string?
     {
         lock (_lock)
         {
-            Send(new() { Ping = new() { LeaseMs = LeaseMs, Node = node.Address, Drained = IsDrained, SupportsTotalSlots = true } });
+            var ping = new WorkerPing { LeaseMs = LeaseMs, Node = node.Address, Drained = IsDrained, SupportsTotalSlots = true };
+            ping.SupportsOutputs = SupportsOutputs;
+            Send(new() { Ping = ping });
             return _pings++;
         }
     }

@@ -45,11 +45,10 @@ internal sealed class Session(ScriptedCluster cluster) : IAsyncDisposable
         return PathOf(name);
     }
 
-    /// <summary>Assigns an attempt. Without <paramref name="arguments"/>, the handler gets none.</summary>
-    public Attempt Assign(string handler, object? arguments = null, Action<Assignment>? change = null)
+    public static Assignment AssignmentOf(string handler, object? arguments)
     {
         var id = Guid.NewGuid().ToString("N");
-        var assignment = new Assignment
+        return new Assignment
         {
             Tool = handler,
             ArgumentsJson = arguments as string ?? JsonSerializer.Serialize(arguments ?? new object()),
@@ -62,6 +61,12 @@ internal sealed class Session(ScriptedCluster cluster) : IAsyncDisposable
             TimeoutMs = 300_000,
             LastAttempt = false,
         };
+    }
+
+    /// <summary>Assigns an attempt. Without <paramref name="arguments"/>, the handler gets none.</summary>
+    public Attempt Assign(string handler, object? arguments = null, Action<Assignment>? change = null)
+    {
+        var assignment = AssignmentOf(handler, arguments);
         change?.Invoke(assignment);
         var attempt = new Attempt(this, $"token-{Guid.NewGuid():N}", assignment.WorkflowId);
         Stream.Send(new NodeMessage { Token = attempt.Token, Assignment = assignment });
