@@ -92,6 +92,23 @@ public sealed class KeyArbiterTests
     }
 
     [Fact]
+    public void Another_owner_confirms_a_taken_key_if_the_deciding_owner_gets_no_acknowledgment_in_time()
+    {
+        var planner = _cluster.Replicas[new NodeId(1)].Placement!.Map.HomeOwners(_rivals[0].Bucket)[0];
+        _cluster.IsLost = (_, to, message) => to == planner && PeerBatch.PartsOf(message).Any(static part => part is PushAck);
+        _cluster.Begin((int)planner.Value, _rivals[0]);
+        _cluster.RunUntil(() => _started.Count > 0, 1_000);
+        _cluster.IsLost = (from, to, message) => from != to && to == planner && message is not (Forward or ForwardAnswer);
+
+        var own = Assert.IsType<Refused>(_cluster.AskOwner((int)planner.Value, _rivals[1]));
+        var taken = Assert.IsType<Refused>(_cluster.Ask((int)planner.Value, _rivals[1]));
+
+        Assert.Equal("KEY_UNDECIDED", own.Code);
+        Assert.Equal(("KEY_TAKEN", _rivals[0].Id, false), (taken.Code, taken.Holder, taken.IsKeyUnconfirmed));
+        Assert.Empty(_cluster.Notices.OfType<KeyUnconfirmed>());
+    }
+
+    [Fact]
     public void A_minority_accepts_a_key_as_unconfirmed_and_yields_to_the_majority()
     {
         _cluster.Cut(1);

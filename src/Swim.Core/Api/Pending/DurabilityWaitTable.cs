@@ -129,6 +129,14 @@ internal sealed class DurabilityWaitTable(TurnContext turn, CellStore store, Rep
                 "a write is acknowledged with too few copies only after a timeout or while a member is absent");
         }
 
+        // With all members present, the acknowledgment is only late or the owners have changed. Any other owner that has the choice of the
+        // key is its second disk, so the forwarding node asks those instead of reporting the key as unconfirmed.
+        if (wait is { PreparedReply: Refused, Level: AckLevel.K } && level < wait.Level && !turn.Placement.HasAbsentMembers)
+        {
+            SendReply(wait, KeyWaitTable.Undecided);
+            return true;
+        }
+
         if (wait.PreparedReply is Refused && level < wait.Level) turn.Outbox.Notify(new KeyUnconfirmed(wait.Id));
         SendReply(wait, isStillStored ? wait.ReplyAt(level) : OwnerRejections.NotOwner);
         return true;

@@ -28,7 +28,7 @@ internal sealed class KeyWaitTable(
     // start. Clients normally see `NO_REPLICA_REACHABLE` instead.
     // Remedy: Repeat the call with the same job key. If the error persists,
     // [start the missing nodes](docs/operations/troubleshooting.md#work-waits-for-a-quorum).
-    private static readonly Refused Undecided = new(
+    public static readonly Refused Undecided = new(
         RefusalReason.Unavailable, "KEY_UNDECIDED",
         "Most of the nodes that store this key haven't confirmed it yet. Try again with the same key.");
 
