@@ -11,9 +11,13 @@ internal sealed class SoleCopiesAreFlaggedChecker : IChecker, IWatcher
     private readonly List<(SimNode Pod, WorkflowId Id)> _jobs = [];
     private string? _violation;
 
-    public SoleCopiesAreFlaggedChecker(Simulator cluster) => cluster.Notices.OnNotice += (_, notice) =>
+    public SoleCopiesAreFlaggedChecker(Simulator cluster) => cluster.Notices.OnNotice += (node, notice) =>
     {
         if (notice is not AcknowledgedWithoutCopies { Id: var id } || HoldersOf(cluster, id).ToList() is not [var holder]) return;
+
+        // A leaving pod has handed the job to the last member of the ring while its reply waited for its own flag. That member hasn't
+        // acknowledged the job, and one copy is all that its ring can have.
+        if (holder.Index != node && holder.Replica?.Placement is { Map.Members: [var last] } && last.Id == holder.Id) return;
         if (!_jobs.Contains((holder, id))) _jobs.Add((holder, id));
         Look(cluster);
     };
