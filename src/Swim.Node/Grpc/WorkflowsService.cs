@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using Grpc.Core;
 using Swim.Client;
+using Swim.Client.Enqueueing;
 using Swim.Client.Keys;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -252,6 +253,10 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         if (request.Attempt > 0 && request.TaskId.Length == 0) throw ApiErrors.Invalid("attempt needs task_id: name the task.");
         var command = new InputCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), request.TaskId, request.Attempt);
         var shown = await _core.SendAsync<InputShown>(command, context).ConfigureAwait(false);
+        var headers = JobMapping.HeadersOf(shown.Headers);
+
+        // No caller has set this mark, and only workers need it.
+        headers.Remove(ReportHeaders.Descendant);
         return new GetInputResponse
         {
             InputJson = Encoding.UTF8.GetString(shown.Input.Span),
@@ -259,7 +264,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             ArgumentsJson = Encoding.UTF8.GetString(shown.Arguments.Span),
             Attempt = shown.Attempt,
             CheckpointJson = Encoding.UTF8.GetString(shown.Checkpoint.Span),
-            Headers = { JobMapping.HeadersOf(shown.Headers) },
+            Headers = { headers },
         };
     }
 
