@@ -41,7 +41,9 @@ static async Task ServeAsClientAsync(string[] servers)
 static async Task ServeAsNodeAsync(string directory, string[] seeds, bool hasDefaults)
 {
     var builder = Host.CreateEmptyApplicationBuilder(null);
-    builder.Configuration["Swim:Node:AllowUnsafeStorage"] = "true";
+    // Release 0.7.0 doesn't have this setting, and would reject it.
+    if (typeof(SwimNodeOptions).GetProperty("AllowUnsafeStorage") is { } unsafeStorage)
+        builder.Configuration[$"Swim:Node:{unsafeStorage.Name}"] = "true";
     if (hasDefaults) builder.Logging.AddConsole(static console => console.LogToStandardErrorThreshold = LogLevel.Trace);
     builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort, node.Seeds) = (directory, 0, seeds))
         .Configure(worker => worker.Slots = hasDefaults ? worker.Slots : 64)

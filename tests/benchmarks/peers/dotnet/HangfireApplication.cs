@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Swim.Client;
+using Swim.Client.Jobs;
 using Swim.Hangfire;
 using Swim.Node;
 
