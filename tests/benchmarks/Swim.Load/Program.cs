@@ -5,6 +5,7 @@ using Microsoft.Extensions.Options;
 using Swim.Client;
 using Swim.Load;
 using Swim.Node;
+using Swim.Node.Configuration;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
 
@@ -42,7 +43,7 @@ static async Task ServeAsNodeAsync(string directory, string[] seeds, bool hasDef
 {
     var builder = Host.CreateEmptyApplicationBuilder(null);
     // Release 0.7.0 doesn't have this setting, and would reject it.
-    if (typeof(SwimNodeOptions).GetProperty("AllowUnsafeStorage") is { } unsafeStorage)
+    if (typeof(NodeOptions).GetProperty("AllowUnsafeStorage") is { } unsafeStorage)
         builder.Configuration[$"Swim:Node:{unsafeStorage.Name}"] = "true";
     if (hasDefaults) builder.Logging.AddConsole(static console => console.LogToStandardErrorThreshold = LogLevel.Trace);
     builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort, node.Seeds) = (directory, 0, seeds))
