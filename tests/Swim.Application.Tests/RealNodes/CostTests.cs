@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Options;
+using Swim.Client.Workflows;
 using Swim.Cluster.Tests.OwnCode;
 using Xunit.Abstractions;
 
@@ -79,6 +80,22 @@ public sealed class CostTests(ITestOutputHelper output) : IClassFixture<EscapeTr
     }
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
+    public async Task A_record_as_a_result_and_a_step_of_a_method_allocate_little()
+    {
+        await using var app = await TestApp.NodeAsync(static swim => swim.AddTasks<Echo>().AddWorkflows<Relay>());
+
+        var record = await BytesOfAsync(async _ =>
+            Assert.Equal(new(7), await (await app.Client.EnqueueAsync(static (Echo echo) => echo.WrapAsync(7))).ResultAsync()));
+        var method = await BytesOfAsync(async _ =>
+            Assert.Equal(7, await (await app.Client.EnqueueAsync(static (Relay relay) => relay.RunAsync(7))).ResultAsync()));
+
+        output.WriteLine($"{record} {method}");
+        Assert.InRange(record, 1_000, 47_000);
+        Assert.InRange(method, 1_000, 168_000);
+    }
+
+    [Fact]
     [Trait("Speed", "Long")]
     public async Task A_delayed_job_keeps_little_memory()
     {
@@ -102,14 +119,19 @@ public sealed class CostTests(ITestOutputHelper output) : IClassFixture<EscapeTr
         }
     }
 
-    private static async Task<long> BytesOfJobAsync(SwimClient client, Func<string, JobOptions> optionsOf)
+    private static Task<long> BytesOfJobAsync(SwimClient client, Func<string, JobOptions> optionsOf) => BytesOfAsync(async number =>
+    {
+        var job = await client.EnqueueAsync(static (Echo echo) => echo.RunAsync(7), optionsOf($"own-{number}"));
+        Assert.Equal(7, await job.ResultAsync());
+    });
+
+    private static async Task<long> BytesOfAsync(Func<int, Task> runOne)
     {
         var costs = new List<long>();
         while (costs.Count < Rounds * JobsOfRound)
         {
             var before = GC.GetTotalAllocatedBytes(true);
-            var job = await client.EnqueueAsync(static (Echo echo) => echo.RunAsync(7), optionsOf($"own-{costs.Count}"));
-            Assert.Equal(7, await job.ResultAsync());
+            await runOne(costs.Count);
             costs.Add(GC.GetTotalAllocatedBytes(true) - before);
         }
 
@@ -166,5 +188,16 @@ public sealed class CostTests(ITestOutputHelper output) : IClassFixture<EscapeTr
     {
         [SwimTask("cost:echo")]
         public Task<int> RunAsync(int number) => Task.FromResult(number);
+
+        [SwimTask("cost:wrap", Timeout = "5m", HeartbeatTimeout = "1m")]
+        public Task<Wrapped> WrapAsync(int number) => Task.FromResult(new Wrapped(number));
+    }
+
+    public sealed record Wrapped(int Number);
+
+    public sealed class Relay(WorkflowContext wf)
+    {
+        [SwimWorkflow("relay")]
+        public async Task<int> RunAsync(int number) => await wf.CallAsync((Echo echo) => echo.RunAsync(number));
     }
 }

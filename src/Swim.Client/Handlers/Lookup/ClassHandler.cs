@@ -9,6 +9,8 @@ namespace Swim.Client.Handlers.Lookup;
 /// </summary>
 internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskAnnotation annotation, ServiceClassResolver serviceClasses)
 {
+    private MergedSettings? _merged;
+
     public HandlerClass Owner => owner;
 
     public MethodInfo Method => method;
@@ -48,7 +50,17 @@ internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskAn
     /// <summary>The attributes that apply to the method of <see cref="ConcreteType"/>, the nearest first.</summary>
     public List<TaskAnnotation> AllAnnotations => TaskAnnotation.AllOf(ConcreteType, MethodDispatch.Resolve(ConcreteType, method));
 
-    public SwimTaskAttribute Settings => annotation.MergedWith(AllAnnotations, owner.Suffix);
+    /// <summary>Gets the effective settings. Attempts read them, so they are merged only once for each <see cref="ConcreteType"/>.</summary>
+    public SwimTaskAttribute Settings
+    {
+        get
+        {
+            var type = ConcreteType;
+            if (_merged is not { } merged || merged.Type != type)
+                _merged = merged = new MergedSettings(type, annotation.MergedWith(AllAnnotations, owner.Suffix));
+            return merged.Settings;
+        }
+    }
 
     /// <summary>Gets the declarations with this handler's name, through which an application without this class may call it.</summary>
     public IEnumerable<TaskAnnotation> Contracts =>
@@ -76,4 +88,6 @@ internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskAn
         Source = this,
         Inputs = new HandlerInputs(method.GetParameters()) { Contracts = [.. Contracts.Select(static other => other.Method)] },
     };
+
+    private sealed record MergedSettings(Type Type, SwimTaskAttribute Settings);
 }
