@@ -12,6 +12,9 @@ internal sealed class HandlerThreadScheduler(TimeSpan idleTime) : TaskScheduler
     private readonly Queue<Task> _handedOver = new();
     private int _idleThreads;
 
+    // True from a pulse until an idle thread has woken up.
+    private bool _isWaking;
+
     public static HandlerThreadScheduler Shared { get; } = new(TimeSpan.FromSeconds(1));
 
     public Task<T> RunAsync<T>(Func<T> handler) =>
@@ -24,7 +27,7 @@ internal sealed class HandlerThreadScheduler(TimeSpan idleTime) : TaskScheduler
             if (_handedOver.Count < _idleThreads)
             {
                 _handedOver.Enqueue(task);
-                Monitor.Pulse(_handedOver);
+                WakeThread();
                 return;
             }
         }
@@ -82,7 +85,7 @@ internal sealed class HandlerThreadScheduler(TimeSpan idleTime) : TaskScheduler
             {
                 while (_handedOver.Count == 0)
                 {
-                    if (!Monitor.Wait(_handedOver, idleTime)) break;
+                    if (!Sleep()) break;
                 }
 
                 return _handedOver.TryDequeue(out var task) ? task : null;
@@ -90,7 +93,29 @@ internal sealed class HandlerThreadScheduler(TimeSpan idleTime) : TaskScheduler
             finally
             {
                 _idleThreads--;
+                if (_handedOver.Count > 0) WakeThread();
             }
         }
+    }
+
+    private bool Sleep()
+    {
+        try
+        {
+            return Monitor.Wait(_handedOver, idleTime);
+        }
+        finally
+        {
+            _isWaking = false;
+        }
+    }
+
+    // Waking a thread costs more than a short handler. So only one thread is woken at a time, and it wakes the next one before it runs its
+    // handler. Meanwhile, threads that finish take the waiting tasks.
+    private void WakeThread()
+    {
+        if (_isWaking || _idleThreads == 0) return;
+        _isWaking = true;
+        Monitor.Pulse(_handedOver);
     }
 }

@@ -7,10 +7,12 @@ public sealed class HandlerThreadSchedulerTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    [Fact]
-    public async Task No_handler_waits_for_another()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(120_000)]
+    public async Task No_handler_waits_for_another(int idleMs)
     {
-        var threads = new HandlerThreadScheduler(TimeSpan.FromMilliseconds(1));
+        var threads = new HandlerThreadScheduler(TimeSpan.FromMilliseconds(idleMs));
         for (var count = 1; count <= 20; count++)
         {
             using var all = new Barrier(count);
