@@ -120,6 +120,10 @@ internal sealed record WorkflowDefinition(
     /// <summary>The parameters of the last task, which is the handler of a job or step.</summary>
     internal JobParameters Parameters => field ??= Shared?.Parameters ?? new(Tasks[^1]);
 
+    /// <summary>The ID of the task whose whole result is the workflow's output. It is empty if the output is anything else.</summary>
+    internal string OutputTaskId => field ??= Shared?.OutputTaskId ?? (Output is JsonValue output && output.TryGetValue(out string? text)
+        && ValueTemplate.Parse(text, out _)?.Whole is { IsInput: false, Steps.Count: 0, Task: { } id } ? id : "");
+
     /// <summary>Returns a task's ID as it appears in the document, without the index of a loop element.</summary>
     internal string WrittenIdOf(int task) => (Template?.Tasks[task % TasksPerElement] ?? Tasks[task]).Id;
 

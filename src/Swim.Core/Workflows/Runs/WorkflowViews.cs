@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.State;
@@ -186,8 +185,7 @@ internal static class WorkflowViews
     // An output that is just one task's result, as that of every job is, needs no parsing. It shares the bytes of the task's view.
     private static ReadOnlyMemory<byte>? ResultAsOutput(WorkflowCells cells, RunState run, List<TaskView> tasks)
     {
-        if (run.Definition.Output is not JsonValue output || !output.TryGetValue(out string? text)) return null;
-        if (ValueTemplate.Parse(text, out _)?.Whole is not { IsInput: false, Steps.Count: 0, Task: { } id }) return null;
+        if (run.Definition.OutputTaskId is not [_, ..] id) return null;
         if (run.Definition.Find(id) is not { } task || run.Rules[task.Index] != FlowOutcome.Succeeded) return null;
         if (cells.WinnerOf(task.Index) is not { } winner || RunPayloads.Result(winner).RefersToChild) return null;
         return tasks.Find(view => view.Id == id) is { Output.IsEmpty: false } shown ? shown.Output : cells.ResultOf(task.Index);
