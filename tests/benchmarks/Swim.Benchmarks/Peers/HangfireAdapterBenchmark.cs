@@ -56,6 +56,8 @@ internal sealed class HangfireAdapterBenchmark(string directory, string peerScri
         _measures.Add(new Measure($"{side}/cpu_ms", cpuMs, "ms", Better.Lower));
         _measures.Add(new Measure($"{side}/allocated_kb", round.AllocatedBytes / 1e3 / Jobs, "kB", Better.Lower));
         _measures.Add(new Measure($"{side}/compiling_share", round.CompilingSeconds / round.Seconds, "of 1", Better.Lower));
+        var statistics = await application.RunAsync("statistics", 1, WarmUpTime / 5);
+        _measures.Add(new Measure($"{side}/statistics_ms", statistics.P50Ms, "ms", Better.Lower));
         if (side == "swim")
             _measures.Add(new Measure("swim/cpu_to_plain", cpuMs / await PlainCpuMsAsync(application), "times", Better.Lower, 3));
         return (perSecond, cpuMs);

@@ -40,8 +40,10 @@ internal sealed partial class PeersBenchmark
     private async Task OptionsAsync()
     {
         var (plain, varied) = (await StartNodeAsync(today), await StartNodeAsync(today));
-        var costs = await CostsAsync(new(plain, EnqueuedCall, InFlight), new(varied, "own-options", InFlight));
+        var costs = await CostsAsync(
+            new(plain, EnqueuedCall, InFlight), new(varied, "own-options", InFlight), new(varied, "result/1", InFlight));
         Add("own-options/cpu_to_plain", costs[1].CpuMs / costs[0].CpuMs, "times", Better.Lower, 1.5);
+        Add("result/1/cpu_to_plain", costs[2].CpuMs / costs[0].CpuMs, "times", Better.Lower, 1.5);
     }
 
     private async Task SnoozesAsync()

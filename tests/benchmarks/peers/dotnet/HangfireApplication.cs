@@ -14,7 +14,7 @@ namespace Swim.Load;
 /// <summary>
 /// One Hangfire application, which runs on PostgreSQL or on Swim.Hangfire. Only its registration differs. The work
 /// <c>burst/CALLERS/JOBS</c> lasts until every job has run, and <c>pool/CALLERS</c> lasts until every call has returned.
-/// On Swim, <c>plain/CALLERS/JOBS</c> is a burst of jobs that don't use the adapter.
+/// On Swim, <c>plain/CALLERS/JOBS</c> is a burst of jobs that don't use the adapter. <c>statistics</c> reads the dashboard's counts.
 /// </summary>
 public static class HangfireApplication
 {
@@ -64,6 +64,7 @@ public static class HangfireApplication
             ["burst", var callers, var jobs] => BurstAsync(client, Parse(callers), Parse(jobs)),
             ["plain", var callers, var jobs] => PlainAsync(services.GetRequiredService<SwimClient>(), Parse(callers), Parse(jobs)),
             ["pool", var callers] => Task.WhenAll(Enumerable.Range(0, Parse(callers)).Select(_ => Task.Run(() => Enqueue(client, new())))),
+            ["statistics"] => Task.Run(() => services.GetRequiredService<JobStorage>().GetMonitoringApi().GetStatistics()),
             _ => throw new ArgumentException($"There is no work '{work}'.", nameof(work)),
         };
 
