@@ -5,6 +5,7 @@ import { create } from '@bufbuild/protobuf';
 import { ConnectError, encodeBinaryHeader } from '@connectrpc/connect';
 import { connectNodeAdapter } from '@connectrpc/connect-node';
 import { Schedules } from '../dist/generated/swim/v1/schedules_pb.js';
+import { Workers } from '../dist/generated/swim/v1/workers_pb.js';
 import { ErrorSchema, Workflows } from '../dist/generated/swim/v1/workflows_pb.js';
 import { Swim } from '../dist/index.js';
 
@@ -14,7 +15,8 @@ export function rejection(status, code, retryable) {
 }
 
 export async function start(context, methods, options = {}) {
-  const server = createServer(connectNodeAdapter({ routes: (router) => router.service(Workflows, methods).service(Schedules, methods) }));
+  const routes = (router) => router.service(Workflows, methods).service(Schedules, methods).service(Workers, methods);
+  const server = createServer(connectNodeAdapter({ routes }));
   const sessions = [];
   await once(server.on('session', (session) => sessions.push(session)).listen(0, '127.0.0.1'), 'listening');
   const warnings = [];

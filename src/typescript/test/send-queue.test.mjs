@@ -17,7 +17,7 @@ async function open(context, supportsOutputs = true) {
   queue.heartbeat(false);
   await setImmediate();
   sent.length = 0;
-  return { sent, outboxOf: (token, expectsMore = false) => new Outbox(token, (ready) => queue.add(ready, expectsMore)) };
+  return { sent, outboxOf: (token) => new Outbox(token, (ready) => queue.add(ready)) };
 }
 
 const output = (value) => ({ case: 'outputJson', value });
@@ -48,19 +48,5 @@ test('large results are spread over several messages', async (t) => {
   for (const token of 'abc') outboxOf(token).end(output('1'.repeat(40_000)));
   await setImmediate();
 
-  assert.deepEqual(sent, [['a=1', 'b=1'], 'c outputJson']);
-});
-
-test('a result waits for expected ones, but only briefly', async (t) => {
-  t.mock.timers.enable({ apis: ['setTimeout'] });
-  const { sent, outboxOf } = await open(t);
-  for (const token of 'abc') {
-    outboxOf(token, token !== 'b').end(output('1'));
-    await setImmediate();
-  }
-  assert.deepEqual(sent, [['a=1', 'b=1']]);
-
-  t.mock.timers.tick(1);
-  await setImmediate();
   assert.deepEqual(sent, [['a=1', 'b=1'], 'c outputJson']);
 });

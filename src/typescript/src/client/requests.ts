@@ -2,7 +2,7 @@
 // a lost response can't start the work twice. Unset options stay unset, because the cluster has the defaults.
 import { create } from '@bufbuild/protobuf';
 import {
-  AckLevel, EnqueueJobRequestSchema, IfKeyExists, SubmitWorkflowRequestSchema, type EnqueueJobRequest, type SubmitWorkflowRequest,
+  AckLevel, IfKeyExists, SubmitWorkflowRequestSchema, type EnqueueJobRequest, type SubmitWorkflowRequest,
 } from '../generated/swim/v1/workflows_pb.js';
 import { checkOptions, isRecord, rule } from '../util/checks.js';
 import { currentJob, inheritHeaders } from '../util/current-job.js';
@@ -30,24 +30,41 @@ export function jobRequest(handler: Handler | string, args: unknown, options: En
   checkOptions('enqueue', options, ENQUEUE);
   const declared = typeof handler === 'string' ? {} : handler.options;
   const common = commonFields(options, namespace);
-  // Adding properties to a spread object is several times slower than this.
-  return create(EnqueueJobRequestSchema, Object.assign(common, {
+  // With `create`, a spread or `Object.assign`, V8 stores this many properties in a hash table, which is slower and five times as large.
+  return {
+    $typeName: 'swim.v1.EnqueueJobRequest',
+    namespace: common.namespace,
+    enqueuedBy: common.enqueuedBy,
+    ifKeyExists: common.ifKeyExists,
+    callId: common.callId,
+    callIsNew: common.callIsNew,
+    maxDelayMs: common.maxDelayMs,
+    after: common.after,
+    evenIfFailed: common.evenIfFailed,
+    evenIfCancelled: common.evenIfCancelled,
+    labels: common.labels,
+    failureHandler: common.failureHandler,
+    ack: common.ack,
     headers: withSensitive(common.headers, declared.sensitive ?? []),
     handler: nameOf(handler),
     argumentsJson: toArgumentsJson(args, typeof handler !== 'string'),
     aliases: [...(declared.aliases ?? [])],
-    consistency: options.consistency ?? (declared.needsMajority ? 'majority' : undefined),
+    consistency: options.consistency ?? (declared.needsMajority ? 'majority' : ''),
     key: options.key ?? newKey(),
     keyIsGenerated: options.key === undefined,
-    delayMs: toInt64(options.delay),
-    atUnixMs: options.at && BigInt(options.at.getTime()),
-    priority: options.priority,
-    attempts: options.attempts,
-    timeoutMs: toInt64(options.timeout),
+    delayMs: toInt64(options.delay) ?? 0n,
+    atUnixMs: options.at ? BigInt(options.at.getTime()) : 0n,
+    priority: options.priority ?? '',
+    attempts: options.attempts ?? 0,
+    timeoutMs: toInt64(options.timeout) ?? 0n,
     backoffMs: toInt64(options.backoff),
     maxBackoffMs: toInt64(options.maxBackoff),
-    concurrencyKey: options.concurrencyKey,
-  }));
+    concurrencyKey: options.concurrencyKey ?? '',
+    waitMs: 0,
+    traceparent: '',
+    tracestate: '',
+    suggestKey: false,
+  };
 }
 
 export function workflowRequest(document: string | object, options: SubmitOptions, namespace: string): SubmitWorkflowRequest {
@@ -76,18 +93,18 @@ function commonFields(options: StartOptions, namespace: string) {
   return {
     namespace: target,
     // This lets a full node admit the job, and a cancellation by key reach a job that re-enqueues itself under that key.
-    enqueuedBy: caller?.namespace === (target || 'default') ? caller.workflowId : undefined,
-    ifKeyExists: options.ifKeyExists && KEY_RULES[options.ifKeyExists],
-    callId: hasKey ? newCallId() : undefined,
+    enqueuedBy: caller?.namespace === (target || 'default') ? caller.workflowId : '',
+    ifKeyExists: options.ifKeyExists ? KEY_RULES[options.ifKeyExists] : IfKeyExists.UNSPECIFIED,
+    callId: hasKey ? newCallId() : '',
     callIsNew: hasKey,
-    maxDelayMs: toInt64(options.maxDelay),
-    after: typeof options.after === 'object' ? options.after.id : options.after,
-    evenIfFailed: options.evenIfFailed,
-    evenIfCancelled: options.evenIfCancelled,
+    maxDelayMs: toInt64(options.maxDelay) ?? 0n,
+    after: typeof options.after === 'object' ? options.after.id : options.after ?? '',
+    evenIfFailed: options.evenIfFailed ?? false,
+    evenIfCancelled: options.evenIfCancelled ?? false,
     headers: inheritHeaders(options.headers),
     labels: { ...options.labels },
-    failureHandler: options.failureHandler && nameOf(options.failureHandler),
-    ack: options.ack && ACK_LEVELS[options.ack],
+    failureHandler: nameOf(options.failureHandler ?? ''),
+    ack: options.ack ? ACK_LEVELS[options.ack] : AckLevel.UNSPECIFIED,
   };
 }
 

@@ -1,5 +1,4 @@
 import { PermanentError } from '../errors.js';
-import type { Assignment } from '../generated/swim/v1/workers_pb.js';
 import type { Logger } from '../logger.js';
 import { withCurrentJob } from '../util/current-job.js';
 import { parseArguments } from '../util/json.js';
@@ -12,6 +11,7 @@ import type { Outcome, StopReason, Update } from './messages.js';
 import { runMiddleware, type Middleware } from './middleware.js';
 import { NOT_STARTED, outcomeOfError, outcomeOfResult, TEXT_MAX, unfinished } from './outcome.js';
 import { inSpan } from './span.js';
+import type { Task } from './task.js';
 import { Throttle } from './throttle.js';
 
 /** What an attempt needs from its worker. */
@@ -26,7 +26,7 @@ export interface AttemptHost {
 
 /** Runs one attempt on the application's thread. */
 export class Attempt {
-  readonly #assignment: Assignment;
+  readonly #task: Task;
   readonly #host: AttemptHost;
   #checkpointJson: string;
 
@@ -34,10 +34,10 @@ export class Attempt {
   #stop: AbortController | undefined;
   #throttle: Throttle | undefined;
 
-  constructor(assignment: Assignment, host: AttemptHost) {
-    this.#assignment = assignment;
+  constructor(task: Task, host: AttemptHost) {
+    this.#task = task;
     this.#host = host;
-    this.#checkpointJson = assignment.checkpointJson;
+    this.#checkpointJson = task.checkpointJson;
   }
 
   stop(reason: StopReason): void {
@@ -46,7 +46,7 @@ export class Attempt {
 
   /** Never rejects, because whatever a handler does must fail only its attempt. */
   async run(handler: Handler | undefined, middleware: readonly Middleware[] = []): Promise<Outcome> {
-    const task = this.#assignment;
+    const task = this.#task;
     // The attempt may have been stopped while another handler was blocking the thread.
     this.#host.poll();
     if (this.#isStopped()) return NOT_STARTED;
@@ -64,7 +64,7 @@ export class Attempt {
   }
 
   async #callWith(handler: Handler | undefined, middleware: readonly Middleware[]): Promise<Outcome> {
-    const { tool, decide } = this.#assignment;
+    const { tool, decide } = this.#task;
     if (!handler) throw Object.assign(new Error(`This worker has no handler '${tool}'.`), { code: 'UNKNOWN_TOOL' });
     if (decide) throw new PermanentError(`${tool} was called as a workflow method, but only .NET workers can run workflow methods.`);
     const call = () => this.#call(handler);
@@ -73,7 +73,7 @@ export class Attempt {
   }
 
   async #call(handler: Handler): Promise<Outcome> {
-    const { tool, argumentsJson, checkpointJson } = this.#assignment;
+    const { tool, argumentsJson, checkpointJson } = this.#task;
     const seen = { signal: false };
     const context = this.#createContext(() => { seen.signal = true; });
     const outcome = outcomeOfResult(await handler.run(parseArguments(argumentsJson) as never, context), tool);
@@ -90,7 +90,7 @@ export class Attempt {
     const isExpected = outcome.case === 'failure' ? outcome.value.snooze : this.#isStopped();
     if (isExpected) return outcome;
 
-    const { tool, attempt, workflowId } = this.#assignment;
+    const { tool, attempt, workflowId } = this.#task;
     const text = truncate(stackOf(thrown), TEXT_MAX);
     this.#host.send({ case: 'log', value: { level: 'error', text } });
     const loggable = hasSensitiveValues ? truncate(describeWithoutValues(thrown), TEXT_MAX) : text;
@@ -100,7 +100,7 @@ export class Attempt {
   }
 
   #createContext(onSignalRead?: () => void): JobContext {
-    return createContext(this.#assignment, {
+    return createContext(this.#task, {
       readSignal: () => {
         onSignalRead?.();
         this.#host.poll();

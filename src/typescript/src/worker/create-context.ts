@@ -1,6 +1,5 @@
 import { inspect } from 'node:util';
 import { PermanentError } from '../errors.js';
-import type { Assignment } from '../generated/swim/v1/workers_pb.js';
 import { visibleHeaders } from '../util/current-job.js';
 import { toMilliseconds } from '../util/duration.js';
 import { parseJson, toCheckpointJson } from '../util/json.js';
@@ -8,6 +7,7 @@ import { show, truncate } from '../util/text.js';
 import type { JobContext } from './context.js';
 import type { StopReason, Update } from './messages.js';
 import { TEXT_MAX } from './outcome.js';
+import type { Task } from './task.js';
 
 const CHECKPOINT_BYTES_MAX = 32 << 10;
 
@@ -23,8 +23,18 @@ export function abortErrorOf({ code, message }: StopReason): Error {
   return Object.assign(new Error(message), { name: 'AbortError', code });
 }
 
-export function createContext(task: Assignment, host: ContextHost): JobContext {
-  return {
+const HOST = Symbol('host');
+
+// All contexts share these getters. A getter in an object literal would keep its attempt in memory until a full garbage collection.
+// They are own properties, so that a copy such as { ...context } has their values.
+const SIGNAL = getter((host) => host.readSignal());
+const CHECKPOINT = getter((host) => {
+  const json = host.readCheckpointJson();
+  return json === '' ? undefined : parseJson(json);
+});
+
+export function createContext(task: Task, host: ContextHost): JobContext {
+  const context: Omit<JobContext, 'signal' | 'checkpoint'> = {
     id: task.workflowId,
     taskId: task.taskId,
     handler: task.tool,
@@ -36,13 +46,6 @@ export function createContext(task: Assignment, host: ContextHost): JobContext {
     headers: visibleHeaders(task.headers),
     traceparent: task.traceparent || undefined,
     tracestate: task.tracestate || undefined,
-    get signal() {
-      return host.readSignal();
-    },
-    get checkpoint() {
-      const json = host.readCheckpointJson();
-      return json === '' ? undefined : parseJson(json);
-    },
     saveCheckpoint(value) {
       const json = toCheckpointJson(value);
       const bytes = Buffer.byteLength(json);
@@ -67,6 +70,13 @@ export function createContext(task: Assignment, host: ContextHost): JobContext {
       host.send({ case: 'extendMs', value: BigInt(toMilliseconds(duration, 'The argument of extendDeadline')) });
     },
   };
+  Object.defineProperty(context, HOST, { value: host });
+  Object.defineProperty(context, 'signal', SIGNAL);
+  return Object.defineProperty(context, 'checkpoint', CHECKPOINT) as JobContext;
+}
+
+function getter(read: (host: ContextHost) => unknown): PropertyDescriptor {
+  return { enumerable: true, configurable: true, get(this: { [HOST]: ContextHost }) { return read(this[HOST]); } };
 }
 
 function textOf(value: unknown): string {

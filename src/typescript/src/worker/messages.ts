@@ -1,11 +1,12 @@
 // The messages between the application's thread, which runs the handlers, and the thread that keeps the stream to a node.
 import type { MessagePort } from 'node:worker_threads';
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import type { Assignment, WorkerHello, WorkerMessageSchema } from '../generated/swim/v1/workers_pb.js';
+import type { WorkerHello, WorkerMessageSchema } from '../generated/swim/v1/workers_pb.js';
 import type { Logger } from '../logger.js';
 import type { Address } from '../transport/address.js';
 import type { CredentialSources } from '../transport/credentials.js';
 import type { StartGate } from './start-gate.js';
+import type { Task } from './task.js';
 
 export type OutgoingMessage = MessageInitShape<typeof WorkerMessageSchema>;
 type Kind<Case> = Extract<NonNullable<OutgoingMessage['kind']>, { case: Case }>;
@@ -41,7 +42,7 @@ export type ToStream =
   | { readonly type: 'drain' };
 
 export type FromStream =
-  | { readonly type: 'run'; readonly token: string; readonly assignment: Assignment; readonly ticket: bigint }
+  | { readonly type: 'run'; readonly token: string; readonly task: Task; readonly ticket: bigint }
   | { readonly type: 'stop'; readonly token: string; readonly reason: StopReason }
   | { readonly type: 'log'; readonly level: keyof Logger; readonly message: string }
   | { readonly type: 'probe' }

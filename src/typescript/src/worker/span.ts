@@ -1,9 +1,9 @@
-import type { Assignment } from '../generated/swim/v1/workers_pb.js';
 import { endSpan, providers, remoteContext, SPAN_KEY, SPAN_KIND_CONSUMER } from '../util/open-telemetry.js';
 import type { Outcome } from './messages.js';
+import type { Task } from './task.js';
 
 /** Runs an attempt in a span that continues the submitter's trace, if the application uses OpenTelemetry. */
-export function inSpan(task: Assignment, hasSensitiveValues: boolean, run: () => Promise<Outcome>): Promise<Outcome> {
+export function inSpan(task: Task, hasSensitiveValues: boolean, run: () => Promise<Outcome>): Promise<Outcome> {
   const { trace, context } = providers() ?? {};
   if (!trace) return run();
   const attributes = {

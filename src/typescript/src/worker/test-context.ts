@@ -5,6 +5,7 @@ import { anything, checkOptions, count, flag, rule, text, textMap, type Checks }
 import { parseJson, toCheckpointJson } from '../util/json.js';
 import type { JobContext } from './context.js';
 import { abortErrorOf, createContext } from './create-context.js';
+import { taskOf } from './task.js';
 
 /** The values that a test context reports. By default, it describes the first attempt of a new job that has retries left. */
 export type TestContextOptions = {
@@ -75,7 +76,7 @@ export function testContext(options: TestContextOptions = {}): TestContext {
   const checkpoints: unknown[] = [];
   const deadlineExtensions: number[] = [];
   let checkpointJson = options.checkpoint === undefined ? '' : toCheckpointJson(options.checkpoint);
-  const context = createContext(task, {
+  const context = createContext(taskOf(task), {
     readSignal: () => stop.signal,
     readCheckpointJson: () => checkpointJson,
     send({ case: kind, value }) {

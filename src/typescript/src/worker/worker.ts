@@ -5,9 +5,10 @@ import { setImmediate } from 'node:timers';
 import { fileURLToPath } from 'node:url';
 import { MessageChannel, receiveMessageOnPort, Worker as Thread, type MessagePort } from 'node:worker_threads';
 import { SwimError } from '../errors.js';
-import type { Assignment, WorkerHello } from '../generated/swim/v1/workers_pb.js';
+import type { WorkerHello } from '../generated/swim/v1/workers_pb.js';
 import { variable, type Settings } from '../settings.js';
 import { toMilliseconds } from '../util/duration.js';
+import { renew } from '../util/renew.js';
 import { shared } from '../util/shared.js';
 import { Attempt } from './attempt.js';
 import type { Handler } from './handler.js';
@@ -17,6 +18,7 @@ import type { Middleware } from './middleware.js';
 import type { WorkerOptions } from './options.js';
 import { stopOnSignals } from './signals.js';
 import { StartGate } from './start-gate.js';
+import type { Task } from './task.js';
 
 // Only one worker of a process can use the ID that an elastic pool has assigned.
 const elasticPool = shared('elasticPool', () => ({ isIdTaken: false }));
@@ -36,9 +38,9 @@ export class Worker {
   readonly #hello: WorkerHello;
   readonly #drainTimeoutMs: number;
   readonly #handlesSignals: boolean;
-  readonly #attempts = new Map<string, Attempt>();
   readonly #inbox: FromStream[] = [];
   readonly #gate = new StartGate();
+  #attempts = new Map<string, Attempt>();
   #port: MessagePort | undefined;
   #thread: Thread | undefined;
   #started: Promise<this> | undefined;
@@ -117,12 +119,14 @@ export class Worker {
   #receiveAll(messages: readonly FromStream[]): void {
     for (const message of messages) this.#inbox.push(message);
     for (let next; (next = this.#inbox.shift());) this.#receive(next);
+    // This comes after the turns in which the new attempts start.
+    setImmediate(() => { this.#gate.endSeries(); });
   }
 
   #receive(message: FromStream): void {
     switch (message.type) {
       case 'run':
-        this.#accept(message.token, message.assignment, message.ticket);
+        this.#accept(message.token, message.task, message.ticket);
         break;
       case 'probe':
         // A handler that blocks the thread can receive this message by polling.
@@ -147,18 +151,18 @@ export class Worker {
     }
   }
 
-  #accept(token: string, assignment: Assignment, ticket: bigint): void {
-    const attempt = new Attempt(assignment, {
+  #accept(token: string, task: Task, ticket: bigint): void {
+    const attempt = new Attempt(task, {
       logger: this.#settings.logger,
       isStopping: () => this.#isStopping,
       send: (update) => { this.#send({ type: 'update', token, update }); },
       poll: () => { this.#poll(); },
     });
-    this.#attempts.set(token, attempt);
+    this.#attempts = renew(this.#attempts, ticket).set(token, attempt);
 
     // A node can assign a token again after it has released it.
     const forget = () => this.#attempts.get(token) === attempt && this.#attempts.delete(token);
-    const start = () => void attempt.run(this.#handlers.get(assignment.tool), this.#middleware).then((outcome) => {
+    const start = () => void attempt.run(this.#handlers.get(task.tool), this.#middleware).then((outcome) => {
       if (forget()) this.#send({ type: 'end', token, outcome });
     });
 

@@ -15,5 +15,12 @@ const post = (message: FromStream) => {
 };
 const state = new WorkerState(hello, drainTimeoutMs, new StartGate(gateCells), post);
 
-port.on('message', (message: ToStream) => { state.onApplicationMessage(message); });
+// The results of those assignments are processed together, so that they share a message to the node.
+const received: ToStream[] = [];
+port.on('message', (message: ToStream) => {
+  if (received.push(message) > 1) return;
+  state.waitForMoreMessages();
+  setImmediate(() => { for (const each of received.splice(0)) state.onApplicationMessage(each); });
+});
+
 void new Link(servers, new Credentials(credentials), state, post).run();

@@ -5,18 +5,14 @@ import type { Outbox, Output } from './outbox.js';
 // A message takes no more results once it has this length, which keeps it far below a node's limit.
 const OUTPUTS_LENGTH_MAX = 64 << 10;
 
-// How long a message waits for others that are about to be ready.
-const WAIT_MS = 1;
-
 /** Orders the messages of one stream. It takes a message from its outbox only when the stream can send it, so the message is up to date. */
 export class SendQueue {
   /** Whether the node can read several results in one message. */
   supportsOutputs = false;
 
   readonly #flags = new Set<'drain' | 'heartbeat'>();
-  readonly #outboxes = new Set<Outbox>();
+  #outboxes = new Set<Outbox>();
   #wake: (() => void) | undefined;
-  #timer: NodeJS.Timeout | undefined;
   #isAccepted = false;
   #isStalled = false;
   #isClosed = false;
@@ -34,11 +30,9 @@ export class SendQueue {
     this.#wake?.();
   }
 
-  /** Queues an attempt's messages. If `expectsMore` is true, they wait briefly for those of other attempts. */
-  add(outbox: Outbox, expectsMore: boolean): void {
+  add(outbox: Outbox): void {
     this.#outboxes.add(outbox);
-    if (expectsMore) this.#timer ??= setTimeout(() => this.#wake?.(), WAIT_MS);
-    else this.#wake?.();
+    this.#wake?.();
   }
 
   remove(outbox: Outbox): void {
@@ -53,8 +47,6 @@ export class SendQueue {
   async* messages(hello: WorkerHello): AsyncGenerator<OutgoingMessage> {
     yield { kind: { case: 'hello', value: hello } };
     while (!this.#isClosed) {
-      clearTimeout(this.#timer);
-      this.#timer = undefined;
       const message = this.#isAccepted ? this.#take() : undefined;
       if (message) yield message;
       else await new Promise<void>((resolve) => (this.#wake = resolve));
@@ -76,6 +68,8 @@ export class SendQueue {
       this.#outboxes.add(outbox);
       return message;
     }
+    // The set is empty. A new one is cheaper to use, as `renew` explains.
+    this.#outboxes = new Set();
     return undefined;
   }
 

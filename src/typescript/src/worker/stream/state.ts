@@ -1,9 +1,11 @@
 import { write } from 'node:fs';
 import type { Assignment, NodeMessage, WorkerHello, WorkerPing } from '../../generated/swim/v1/workers_pb.js';
+import { renew } from '../../util/renew.js';
 import { TIMER_MAX_MS } from '../../util/waiting.js';
 import type { FromStream, OutgoingMessage, StopReason, ToStream } from '../messages.js';
 import { NOT_STARTED } from '../outcome.js';
 import type { StartGate } from '../start-gate.js';
+import { taskOf } from '../task.js';
 import { LoopWatch } from './loop-watch.js';
 import { Outbox } from './outbox.js';
 import { SendQueue } from './send-queue.js';
@@ -39,7 +41,7 @@ export class WorkerState {
   readonly #gate: StartGate;
   readonly #loop: LoopWatch;
   readonly #post: (message: FromStream) => void;
-  readonly #attempts = new Map<string, HeldAttempt>();
+  #attempts = new Map<string, HeldAttempt>();
   #tickets = 0n;
   #queue: SendQueue | undefined;
   #isClosing = false;
@@ -101,6 +103,11 @@ export class WorkerState {
     this.#finishIfDrained();
   }
 
+  /** Waits briefly if the application's thread is starting a series of attempts, because more results are then likely to follow. */
+  waitForMoreMessages(): void {
+    this.#gate.waitForSeries(this.#tickets);
+  }
+
   onApplicationMessage(message: ToStream): void {
     if (message.type === 'drain') this.#drain();
     else if (message.type === 'turn') this.#loop.onTurn();
@@ -157,10 +164,9 @@ export class WorkerState {
   #start(token: string, assignment: Assignment | undefined): void {
     if (!assignment) return;
     const { tool, workflowId, leaseUntilUnixMs } = assignment;
-    // While the application's thread is starting a series of attempts, more results are likely to follow.
-    const outbox = new Outbox(token, (ready) => this.#queue?.add(ready, this.#gate.next < this.#tickets));
+    const outbox = new Outbox(token, (ready) => this.#queue?.add(ready));
     const attempt: HeldAttempt = { token, tool, workflowId, outbox, isStopped: false };
-    this.#attempts.set(token, attempt);
+    this.#attempts = renew(this.#attempts, this.#tickets).set(token, attempt);
     const isExpired = leaseUntilUnixMs > 0 && leaseUntilUnixMs <= Date.now();
     if (this.#phase === 'cancelling' || isExpired || this.#loop.isStalled) {
       outbox.end(NOT_STARTED);
@@ -168,7 +174,7 @@ export class WorkerState {
     }
 
     attempt.ticket = this.#tickets++;
-    this.#post({ type: 'run', token, assignment, ticket: attempt.ticket });
+    this.#post({ type: 'run', token, task: taskOf(assignment), ticket: attempt.ticket });
     if (leaseUntilUnixMs > 0) this.#stopAt(attempt, leaseUntilUnixMs);
   }
 
