@@ -173,7 +173,8 @@ internal sealed class SubmissionServer(
         return waits.Add(wait with { Writes = [.. cells.LastWrites], IsKeyUnconfirmed = true });
     }
 
-    // Every majority of up to four owners includes one of any two disks. A choice that another node has made is already on two.
+    // Every majority of up to four owners includes one of any two disks. A choice that another node has made is already on two. With more
+    // owners, the wait ends once half of them have it.
     private Reply? Reject(CommandOrigin caller, Refused rejection)
     {
         if (rejection.Holder is not { } id || store.Find(id) is not { KeyConfirmation: { } choice } holder) return rejection;
@@ -261,7 +262,6 @@ internal sealed class SubmissionServer(
             && store.Find(submit.Id)?.IsKeyUndecided != true)
             return KeyTaken(holder);
         if (store.Find(submit.Id)?.IsComplete == true) return null;
-        if (AwaitsOtherSpelling(submit)) return OwnerRejections.NotYet;
         if (WriterCap.RejectsNewWork(submit.Bucket)) return WriterCap.Rejection;
         if (LevelRequirements.CheckCanStore(turn, store, submit) is { } rejection) return rejection;
         if (finder.FindTombstone(submit.Id) is not null) return null;
@@ -270,10 +270,6 @@ internal sealed class SubmissionServer(
         if (EphemeralVoters.Validate(turn, submit.Definition.Span) is { } noVoters) return noVoters;
         return FindOverload(submit) is { } overload && !writes.AcceptedWork.MayExceed(overload, submit) ? overload : null;
     }
-
-    // The earlier definition cell wins, and refers to the chunks of its own input. An input in another spelling can't replace those.
-    private bool AwaitsOtherSpelling(SubmitCommand submit) => store.Find(submit.Id) is { Submission.Input: { } input } cells
-        && !cells.HasAllChunks(input) && input.Fingerprint != Blob.FingerprintOf(submit.Input.Span);
 
     private Refused? FindOverload(SubmitCommand submit) =>
         writes.Memory.ValidateNewWorkflow(submit.Bucket, submit.Input.Length + JsonSize.InMemory(submit.Definition.Span))

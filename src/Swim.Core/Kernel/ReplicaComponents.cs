@@ -27,6 +27,7 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
         Agreement = new JournalAgreement(Turn, Store, Writes, Replicator, PlannerRole.HasCompleteReplica, PlannerRole.LeadsBucket);
         Planner = new PlannerComponents(this, SendForMethod);
         DisplacedEnds = new DisplacedOutcomeRecorder(Turn, Store, Writes, MayWrite);
+        LostInputs = new LostInputRestorer(Turn, Store, Writes, MayWrite);
         MemberRemover = new ReplacedMemberRemover(Turn, Store, Writes);
         Commands = new CommandComponents(this);
         History = new HistoryMaintenance(
@@ -36,6 +37,7 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
         Store.Resources.QuarantinedRoots.UnionWith(settings.Offenders);
         Store.WorkflowOpened = OnOpened;
         Store.Merging = DisplacedEnds.BeforeMerge;
+        Store.Merging += LostInputs.BeforeMerge;
         Replicator.Intake.TrySave =
             (job, tombstone) => Commands.UnconfirmedCalls.TrySave(job, tombstone) || Commands.HeldSkips.TrySave(job, tombstone);
     }
@@ -70,6 +72,8 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
 
     public DisplacedOutcomeRecorder DisplacedEnds { get; }
 
+    public LostInputRestorer LostInputs { get; }
+
     public ReplacedMemberRemover MemberRemover { get; }
 
     public CommandComponents Commands { get; }
@@ -83,7 +87,7 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
     /// </summary>
     public Predicate<WorkflowId> FindInUse()
     {
-        var inUse = Planner.Claims.Workflows.Concat(DisplacedEnds.Workflows).ToHashSet();
+        var inUse = Planner.Claims.Workflows.Concat(DisplacedEnds.Workflows).Concat(LostInputs.Workflows).ToHashSet();
         return id => inUse.Contains(id) || Commands.IsAwaited(id);
     }
 

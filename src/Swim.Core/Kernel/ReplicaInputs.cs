@@ -166,6 +166,7 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         _replicator.ProcessCompletions();
         components.Commands.UnconfirmedCalls.StoreSpares();
         components.Commands.HeldSkips.StoreSaved();
+        components.LostInputs.Flush();
         _store.IsRecordIncomplete = false;
 
         // Serving a command that this node sent to itself can change workflows, which must then be planned too.

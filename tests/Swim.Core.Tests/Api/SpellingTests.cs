@@ -90,7 +90,7 @@ public sealed class SpellingTests
     }
 
     [Fact]
-    public void A_repetition_in_another_spelling_is_not_acknowledged_while_the_first_input_is_incomplete()
+    public void A_repetition_in_another_spelling_completes_a_submission_whose_input_is_lost()
     {
         var cluster = Start(isRaised: true);
         var text = new string('x', 1_800_000);
@@ -103,12 +103,52 @@ public sealed class SpellingTests
         cluster.RunFor(100);
         Assert.False(cluster.Replicas[new NodeId(3)].Find(submit.Id)!.IsComplete);
 
-        Assert.Equal("NOT_YET_HERE", Assert.IsType<Refused>(cluster.AskOwner(3, respelled)).Code);
+        Assert.Equal(submit.Id, Assert.IsType<Submitted>(cluster.AskOwner(3, respelled)).Id);
+        Assert.Equal(respelled.Input.ToArray(), cluster.Replicas[new NodeId(3)].Find(submit.Id)!.Input?.ToArray());
 
         cluster.Loses = static _ => false;
         cluster.CatchUp();
-        Assert.Equal(submit.Id, Assert.IsType<Submitted>(cluster.AskOwner(3, respelled)).Id);
-        Assert.Equal(input, cluster.Replicas[new NodeId(3)].Find(submit.Id)!.Input?.ToArray());
+        Assert.All(cluster.Replicas.Values, node => Assert.True(JsonRewriter.AreEqual(input, node.Find(submit.Id)!.Input!.Value.Span)));
+    }
+
+    // The first spelling always needs chunks. The second one needs them only with the greater count.
+    [Theory, InlineData(1_500, true), InlineData(3_000, true), InlineData(3_000, false)]
+    public void An_acknowledged_workflow_runs_although_an_earlier_copy_has_arrived_without_its_input(int count, bool ownerDies)
+    {
+        var cluster = Start(isRaised: true);
+        var waits = KernelCluster.Submission("""{"tasks":[{"id":"a","wait_for":{"event":"go"}}],"output":"$INPUT"}""");
+        var (first, second) = (Spelled("1.0"), Spelled("1"));
+        cluster.IsLost = static (from, to, _) => (from.Value, to.Value) is (1, 2 or 3) or (2 or 3, 1);
+        cluster.AskOwner(1, first);
+        Assert.Equal(AckLevel.K, Assert.IsType<Submitted>(cluster.AskOwner(2, second)).Acked);
+        var push = new PushCells([DeltaFrame.Repair(first.Bucket, [DefinitionOn(1)], null)]);
+
+        foreach (var node in new[] { 2, 3 }) cluster.Give(1, node, push);
+        cluster.RunFor(100);
+        if (ownerDies) cluster.Kill(1);
+        cluster.IsLost = static (_, _, _) => false;
+        foreach (var node in new[] { 2, 3 })
+        {
+            cluster.Kill(node);
+            cluster.Restart(node);
+            cluster.CatchUp();
+        }
+
+        Assert.IsType<Submitted>(cluster.Ask(2, new SignalCommand("default", first.Id, "go", "1", Sent)));
+        cluster.CatchUp();
+
+        var view = ViewOf(cluster, new GetCommand("default", first.Id, TimeSpan.Zero), node: 2);
+        Assert.Equal(WorkflowState.Succeeded, view.State);
+        Assert.True(JsonRewriter.AreEqual(second.Input.Span, view.Output.Span));
+        Assert.Equal(DefinitionOn(3).Dot, DefinitionOn(ownerDies ? 2 : 1).Dot);
+
+        Cell DefinitionOn(int node) => cluster.Replicas[new NodeId((ulong)node)].Find(first.Id)!.Find(CellKind.Definition, default)!;
+
+        SubmitCommand Spelled(string one)
+        {
+            var input = Encoding.UTF8.GetBytes($"[{string.Join(',', Enumerable.Repeat(one, count))}]");
+            return waits with { Key = "", Input = input, Id = WorkflowId.FromRandom(7, waits.Definition.Span, input) };
+        }
     }
 
     [Fact]
@@ -156,7 +196,8 @@ public sealed class SpellingTests
         return cluster;
     }
 
-    private static WorkflowView ViewOf(KernelCluster cluster, GetCommand get) => Assert.IsType<Shown>(cluster.Ask(1, get)).View;
+    private static WorkflowView ViewOf(KernelCluster cluster, GetCommand get, int node = 1) =>
+        Assert.IsType<Shown>(cluster.Ask(node, get)).View;
 
     private static byte[] Filter(byte[] output) => Assert.IsType<ResultInput>(SpellingGate.Filter(
         new ResultInput("token", AttemptOutcomeKind.Succeeded, output, TaskFailure.None), ClusterVersion.Minimum)).Output.ToArray();

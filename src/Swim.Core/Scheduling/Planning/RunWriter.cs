@@ -65,7 +65,20 @@ internal sealed class RunWriter(TurnContext turn, CellStore store) : CellWriter(
                 ? InheritedLabels.AddTo(submit.Options, Store.Find(parent))
                 : submit.Options,
         };
+        var earlier = Store.Find(submit.Id) is { IsStoredInputIncomplete: true } incomplete ? incomplete : null;
         Write(new CellKey(submit.Id, CellKind.Definition, default), CellPayloads.Encode(value));
+
+        // The cell of an earlier submission wins, and may refer to the chunks of another spelling.
+        if (earlier is not null) ReplaceInput(earlier, input);
+    }
+
+    /// <summary>Makes the stored submission refer to another spelling of its input, whose chunks must all be here.</summary>
+    public void ReplaceInput(WorkflowCells cells, Blob input)
+    {
+        // Of two definitions, the earlier one wins. No clock issues the timestamp zero.
+        if (cells.Find(CellKind.Definition, default) is not { Timestamp.Value: > 0 } stored) return;
+        var value = CellPayloads.Definition(stored) with { Input = input };
+        Write(new HlcTimestamp(stored.Timestamp.Value - 1), stored.Key, CellPayloads.Encode(value));
     }
 
     /// <summary>Records who submitted or cancelled a workflow, if the caller is known.</summary>

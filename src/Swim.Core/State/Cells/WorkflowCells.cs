@@ -81,6 +81,13 @@ internal sealed partial class WorkflowCells
             && (Level == 0 || (Plan is { } plan && HasAllChunks(plan) && !IsMissingLineage));
 
     /// <summary>
+    /// True if the definition cell refers to chunks of its input that aren't here. <see cref="Submission"/> may still have the input of a
+    /// cell that was replaced, but only until the workflow leaves memory.
+    /// </summary>
+    internal bool IsStoredInputIncomplete =>
+        Find(CellKind.Definition, default) is { } cell && !HasAllChunks(CellPayloads.Definition(cell).Input);
+
+    /// <summary>
     /// True if the workflow needs a higher language level than this node supports. The node then only stores and replicates it.
     /// </summary>
     public bool IsAboveThisNode => Level > Resources.Definitions.Level;
