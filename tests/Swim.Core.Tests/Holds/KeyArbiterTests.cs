@@ -137,6 +137,22 @@ public sealed class KeyArbiterTests
         Assert.Equal(isChecked, requests > 0);
     }
 
+    [Theory, InlineData(5, 1), InlineData(5, 2), InlineData(7, 3)]
+    public void A_key_is_confirmed_without_a_minority_of_many_owners(int owners, int down)
+    {
+        var cluster = new KernelCluster(owners, replicas: owners);
+        cluster.RunFor(4_000);
+        for (var node = owners; node > owners - down; node--) cluster.Kill(node);
+        cluster.RunFor(4_000);
+
+        var acknowledged = Assert.IsType<Submitted>(cluster.Ask(1, _rivals[1]));
+        var rejected = Assert.IsType<Refused>(cluster.Ask(1, _rivals[0]));
+
+        Assert.Equal(("KEY_TAKEN", acknowledged.Id), (rejected.Code, rejected.Holder));
+        Assert.Equal((false, false), (acknowledged.IsKeyUnconfirmed, rejected.IsKeyUnconfirmed));
+        Assert.Empty(cluster.Notices.OfType<KeyUnconfirmed>());
+    }
+
     private static bool AtLeast(AckLevel expected, AckLevel actual) => actual >= expected;
 
     private static SubmitCommand Job(string task, string key = "order") =>

@@ -120,6 +120,9 @@ internal sealed class DurabilityWaitTable(TurnContext turn, CellStore store, Rep
         // A workflow is garbage-collected only after every owner has stored it.
         var isCollected = !wait.IsDeletion && store.Find(bucket)?.Tombstones.Find(wait.Id) is not null;
         var level = isCollected ? AckLevel.All : acks.LevelOf(bucket, wait.Writes);
+
+        // Every majority of the owners includes one of any half, so the choice of a key needs no more disks.
+        if (wait is { PreparedReply: Refused, Level: AckLevel.All } && acks.IsOnHalfOfOwners(bucket, wait.Writes)) level = AckLevel.All;
         if (level < wait.Level && turn.Now.Ticks < wait.Deadline && !acks.LacksOnlyDownOwners(bucket, wait.Writes)) return false;
         var isStillStored = level == AckLevel.All || wait.IsDeletion || store.Find(wait.Id) is not null;
         if (Assertions.Enabled)
@@ -129,9 +132,9 @@ internal sealed class DurabilityWaitTable(TurnContext turn, CellStore store, Rep
                 "a write is acknowledged with too few copies only after a timeout or while a member is absent");
         }
 
-        // With all members present, the acknowledgment is only late or the owners have changed. Any other owner that has the choice of the
-        // key is its second disk, so the forwarding node asks those instead of reporting the key as unconfirmed.
-        if (wait is { PreparedReply: Refused, Level: AckLevel.K } && level < wait.Level && !turn.Placement.HasAbsentMembers)
+        // With all members present, the acknowledgment is only late or the owners have changed. Another owner may know that the choice of
+        // the key is on enough disks, so the forwarding node asks those instead of reporting the key as unconfirmed.
+        if (wait.PreparedReply is Refused && level < wait.Level && !turn.Placement.HasAbsentMembers)
         {
             SendReply(wait, KeyWaitTable.Undecided);
             return true;

@@ -128,17 +128,17 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
     public AckLevel LevelOf(int bucket, ReadOnlySpan<LastWrite> writes)
     {
         var homes = turn.Placement.Map.HomeOwners(bucket);
-        var copies = 0;
-        foreach (var home in homes)
-        {
-            if (HasWrites(home, bucket, writes)) copies++;
-        }
+        var copies = CountHomeCopies(bucket, writes);
 
         // An empty ring must not count as "all owners".
         if (copies == homes.Length && homes.Length > 0) return AckLevel.All;
         if (HasEnoughCopies(bucket, writes)) return AckLevel.K;
         return copies > 0 ? AckLevel.Local : AckLevel.Hinted;
     }
+
+    /// <summary>Returns true if at least half of the home owners have these writes.</summary>
+    public bool IsOnHalfOfOwners(int bucket, ReadOnlySpan<LastWrite> writes) =>
+        2 * CountHomeCopies(bucket, writes) >= Math.Max(1, turn.Placement.Map.HomeOwners(bucket).Length);
 
     /// <summary>
     /// Returns true if some member is absent and all acting owners have these writes, so that waiting can't raise their level.
@@ -245,6 +245,17 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
         if (progress.Answered == 0) return;
         if (!_discarded.TryGetValue(bucket, out var peers)) _discarded[bucket] = peers = [];
         peers[peer] = Math.Max(peers.GetValueOrDefault(peer), progress.Answered);
+    }
+
+    private int CountHomeCopies(int bucket, ReadOnlySpan<LastWrite> writes)
+    {
+        var copies = 0;
+        foreach (var home in turn.Placement.Map.HomeOwners(bucket))
+        {
+            if (HasWrites(home, bucket, writes)) copies++;
+        }
+
+        return copies;
     }
 
     private bool HasEnoughCopies(int bucket, ReadOnlySpan<LastWrite> writes)
