@@ -69,7 +69,8 @@ internal static class JobEncoder
             Attempts = options.Attempts ?? 0,
             TimeoutMs = MillisecondsOf(options.Timeout),
             ConcurrencyKey = options.ConcurrencyKey ?? "",
-            Consistency = task.NeedsMajority ? "majority" : "",
+            // Only an application that has the handler knows that it needs no majority.
+            Consistency = task.NeedsMajority ? "majority" : handler.IsLocal ? "any" : "",
         };
         if (options.Backoff is not null) request.BackoffMs = MillisecondsOf(options.Backoff);
         if (options.MaxBackoff is not null) request.MaxBackoffMs = MillisecondsOf(options.MaxBackoff);

@@ -52,6 +52,7 @@ internal sealed record SubmissionOptions
     private const int FieldsWithFollowing = 15;
     private const int FieldsWithCallBits = 16;
     private const int FieldsWithDelayStart = 17;
+    private const int FieldsWithConsistency = 18;
     private const int ToolBytesMax = 1_024;
 
     public KeyPolicy Policy { get; init; }
@@ -130,6 +131,12 @@ internal sealed record SubmissionOptions
     /// </summary>
     public bool IsKeyGuarded { get; init; }
 
+    /// <summary>
+    /// True if neither the caller nor the node knew whether the job's handler needs majority consistency. Only such a job fails if the
+    /// handler turns out to need it. Any other job keeps the consistency with which it was accepted.
+    /// </summary>
+    public bool IsConsistencyUnknown { get; init; }
+
     public bool IsReusable => Policy != KeyPolicy.Once;
 
     /// <summary>True if the submission is skipped for any unfinished workflow with its key.</summary>
@@ -161,10 +168,11 @@ internal sealed record SubmissionOptions
             IsInFollowedChain = fields > FieldsWithVersion && reader.ReadBoolean(),
             CallBits = fields > FieldsWithFollowing ? reader.ReadUInt64() : 0,
             DelayStartMs = fields > FieldsWithCallBits ? reader.ReadCount() : 0,
+            IsConsistencyUnknown = fields > FieldsWithDelayStart && reader.ReadBoolean(),
         };
 
         // Skip the fields that newer versions append.
-        for (var extraField = FieldsWithDelayStart; extraField < fields; extraField++) Malformed.Skip(ref reader);
+        for (var extraField = FieldsWithConsistency; extraField < fields; extraField++) Malformed.Skip(ref reader);
         return options;
     }
 
@@ -173,6 +181,7 @@ internal sealed record SubmissionOptions
         // Write only as many fields as the options in use need.
         var fields = options switch
         {
+            { IsConsistencyUnknown: true } => FieldsWithConsistency,
             { DelayStartMs: > 0 } => FieldsWithDelayStart,
             { CallBits: not 0 } => FieldsWithCallBits,
             { IsInFollowedChain: true } => FieldsWithFollowing,
@@ -202,6 +211,7 @@ internal sealed record SubmissionOptions
         if (fields >= FieldsWithFollowing) writer.Write(options.IsInFollowedChain);
         if (fields >= FieldsWithCallBits) writer.Write(options.CallBits);
         if (fields >= FieldsWithDelayStart) writer.Write(options.DelayStartMs);
+        if (fields >= FieldsWithConsistency) writer.Write(options.IsConsistencyUnknown);
     }
 
     /// <summary>

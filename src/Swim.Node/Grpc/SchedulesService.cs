@@ -32,7 +32,8 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         var stored = ScheduleMapping.IsAmbiguous(request.Cron) ? await FindCronAsync(command, context).ConfigureAwait(false) : null;
         var timing = ScheduleMapping.TimingOf(request, node.Options.Forgetting.Grace, NowMs, stored);
         command = command with { Options = JobMapping.OptionsOf(request.Headers, request.FailureHandler, ApiCall.Of(context)) };
-        var (document, definition, input) = await CompileAsync(request, context).ConfigureAwait(false);
+        var compiled = await CompileAsync(request, context).ConfigureAwait(false);
+        var (document, definition, input) = compiled;
         var parsed = document.Definition;
         if (definition.Length + input.Length > ScheduleCommand.DocumentBytesMax)
             throw ApiErrors.Invalid(
@@ -45,7 +46,7 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
             return preview;
         }
 
-        command = command with { Timing = timing, Definition = definition, Input = input };
+        command = command with { Timing = timing, Definition = definition, Input = input, Options = compiled.Complete(command.Options) };
         return await SendAndConvertAsync(command, context).ConfigureAwait(false);
     }
 
@@ -143,17 +144,22 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
 
     private async Task<CompiledWorkflow> CompileAsync(CreateScheduleRequest request, ServerCallContext context)
     {
-        var submission = new SubmitWorkflowRequest { Document = request.Document, Format = request.Format, InputJson = request.InputJson };
         if (request.Job is { } job)
         {
             ScheduledJob.Validate(request, NowMs);
-            submission = await new JobCompiler(node, _compiler).WriteAsync(job, context).ConfigureAwait(false);
+            return await new JobCompiler(node, _compiler).CompileDocumentAsync(job, AddLabels, context).ConfigureAwait(false);
         }
 
+        var submission = new SubmitWorkflowRequest { Document = request.Document, Format = request.Format, InputJson = request.InputJson };
         submission.Documents.Add(request.Documents);
-        submission.Labels.Add(request.Labels);
-        submission.Labels["schedule"] = request.Name;
-        return await _compiler.CompileAsync(submission, context, isJob: request.Job is not null).ConfigureAwait(false);
+        AddLabels(submission);
+        return await _compiler.CompileAsync(submission, context).ConfigureAwait(false);
+
+        void AddLabels(SubmitWorkflowRequest to)
+        {
+            to.Labels.Add(request.Labels);
+            to.Labels["schedule"] = request.Name;
+        }
     }
 
     private static ScheduleCommand CommandOf(string @namespace, string name, ScheduleAction action, ServerCallContext context)

@@ -76,6 +76,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             : Jobs.CompileAsync(job, context);
         var workflow = await compiled.ConfigureAwait(false);
         var (document, definition, inputBytes) = workflow;
+        options = workflow.Complete(options);
         var placementKey = request.IdempotencyKey.Length > 0 ? request.IdempotencyKey : node.NewKeyIn(@namespace);
         var id = workflow.IdAt(WorkflowId.PlaceOf(@namespace, placementKey));
         var command = new SubmitCommand(id, @namespace, request.IdempotencyKey, definition, inputBytes, ProtoMapping.FromProto(request.Ack))

@@ -40,7 +40,7 @@ internal sealed class JobTemplateCache
 /// <param name="Handler">The name of the handler or workflow method.</param>
 /// <param name="ArgumentNames">The quoted names of the arguments, or null if they are too long to be cached.</param>
 /// <param name="WaitField">The field of <c>wait_for</c> in a delayed job, or null.</param>
-/// <param name="NeedsMajority">True if the job has majority consistency.</param>
+/// <param name="NeedsMajority">True if the caller asks for majority consistency.</param>
 /// <param name="HasConcurrencyKey">True if the job has a concurrency key, for which the template has a placeholder.</param>
 internal readonly record struct JobShape(
     string Handler, string? ArgumentNames, string? WaitField, bool NeedsMajority, bool HasConcurrencyKey);
@@ -62,6 +62,9 @@ internal sealed class JobTemplate(ParsedDocument parsed, bool wrapsArguments, Cl
 
     /// <summary>True if the handler's workers have a schema, against which each job's arguments must be validated.</summary>
     public bool HasSchema { get; init; }
+
+    /// <summary>True if a worker has declared the handler, so that the document has the consistency that the handler needs.</summary>
+    public bool IsHandlerKnown { get; init; }
 
     /// <summary>Returns the document with a job's own settings.</summary>
     public ParsedDocument With(JobSettings settings)

@@ -50,6 +50,17 @@ internal sealed class PoolCheck(IApiNode node, HandlerScope scope)
     /// <summary>Returns true if all current workers of a handler have a schema for its arguments.</summary>
     public bool HasSchema(string tool) => new ArgumentCheck(Groups).AppliesTo(tool);
 
+    /// <summary>
+    /// Returns whether all connected workers of a handler need majority consistency, or else all those that have just left. Returns null if
+    /// no worker is known.
+    /// </summary>
+    public bool? NeedsMajority(string tool)
+    {
+        var groups = Groups.Where(group => group.Has(tool)).ToList();
+        if (groups.Exists(static group => group.Workers > 0)) groups.RemoveAll(static group => group.Workers == 0);
+        return groups.Count == 0 ? null : groups.TrueForAll(group => group.LimitsOf(tool) is { NeedsMajority: true });
+    }
+
     /// <summary>Returns the errors in the values of a job's arguments, to which its document only refers.</summary>
     public IReadOnlyList<SchemaFault> ValidateArguments(string tool, ReadOnlySpan<byte> json) =>
         scope.Has(tool) && CanonicalJson.TryRead(json, out var parsed) && parsed is JsonObject arguments

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Node.Calls;
@@ -31,6 +32,13 @@ internal sealed record CompiledWorkflow(ParsedDocument Parsed, byte[] Definition
 {
     /// <summary>The input in the form that is hashed. It is empty unless validating the input has produced it.</summary>
     public ReadOnlyMemory<byte> HashedInput { private get; init; }
+
+    /// <inheritdoc cref="SubmissionOptions.IsConsistencyUnknown"/>
+    public bool IsConsistencyUnknown { private get; init; }
+
+    /// <summary>Returns the options to store with the workflow, given those of its request.</summary>
+    public SubmissionOptions? Complete(SubmissionOptions? options) =>
+        IsConsistencyUnknown ? (options ?? new SubmissionOptions()) with { IsConsistencyUnknown = true } : options;
 
     /// <summary>Returns the ID that the workflow has with this placement hash.</summary>
     public WorkflowId IdAt(ulong place) =>

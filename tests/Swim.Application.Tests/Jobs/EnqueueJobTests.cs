@@ -51,7 +51,7 @@ public sealed class EnqueueJobTests
 
         foreach (var (options, request) in cases)
         {
-            (request.Handler, request.ArgumentsJson) = ("mail:send", Order);
+            (request.Handler, request.ArgumentsJson, request.Consistency) = ("mail:send", Order, "any");
             request.Aliases.Add("mail:deliver");
             Expression<Action<Mailer>> call = m => m.Send(7, "de", default);
             var sent = (V1.EnqueueJobRequest)JobCalls.CreateSubmission(cluster.Client, call, options).Message;

@@ -31,6 +31,9 @@ public sealed class JobCompilerTests
         new() { Labels = new Dictionary<string, string> { ["tenant"] = "b" }, Timeout = Hour, Delay = Hour },
     ];
 
+    private static readonly string[] KeysWithMarkers =
+        ["$5", "$", "a$ b$", "$$", "$INPUT.x", "$$OUTPUT[a]", "{{ x }}", "{{{$", "${{ $RUN }}", "{$x}", "$OUTPUT[=4]true"];
+
     public interface IOpen
     {
         [SwimTask("open:take")]
@@ -47,7 +50,7 @@ public sealed class JobCompilerTests
     public async Task A_job_has_the_same_ID_as_its_document()
     {
         await using var cluster = Clusters.Mailing(out _);
-        string?[] keys = [null, "a", "42", " ", "$5", "$INPUT.x", "{{ x }}", "\"\\é😀\n", VaryingParts.KeyPlaceholder];
+        string?[] keys = [null, "a", "42", " ", "\"\\é😀\n", VaryingParts.KeyPlaceholder, .. KeysWithMarkers];
         string[][] allNames =
         [
             [], [""], ["a"], ["a", "b"], ["a\"\"b"], ["b", "a"], ["swim-value"], ["swim-due"], ["swim-null"], [VaryingParts.KeyPlaceholder],
@@ -60,6 +63,7 @@ public sealed class JobCompilerTests
             await CompareAsync((IOpen open) => open.Take(values), options);
         }
 
+        foreach (var key in KeysWithMarkers) await CompareAsync((IOpen open) => open.Once(), new() { Key = key, ConcurrencyKey = key });
         foreach (var (index, options) in MethodOptions.Index())
             await CompareAsync((IOpen open) => open.RunAsync(7), options with { Key = $"method-{index}" });
 
@@ -87,6 +91,8 @@ public sealed class JobCompilerTests
         var jobs = new List<WorkflowHandle>();
         foreach (var options in HandlerOptions.Concat(HandlerOptions.Select(static options => options with { ConcurrencyKey = "k" })))
             jobs.Add(await cluster.Client.EnqueueAsync<IOpen>(open => open.Take(new()), options));
+        foreach (var key in KeysWithMarkers)
+            jobs.Add(await cluster.Client.EnqueueAsync<IOpen>(open => open.Take(new()), new() { ConcurrencyKey = key }));
         foreach (var options in MethodOptions) jobs.Add(await cluster.Client.EnqueueAsync<IOpen>(open => open.RunAsync(7), options));
         var cache = new DefinitionCache();
         var parsed = new HashSet<WorkflowDefinition>(ReferenceEqualityComparer.Instance);
@@ -107,7 +113,20 @@ public sealed class JobCompilerTests
 
         static object SettingsOf(WorkflowDefinition job) => (
             job.Kind, job.Level, job.IsDelayed, job.IsInSaga, job.Timeout, job.Tasks[^1].Retry, job.Tasks[^1].Timeout,
-            job.Tasks[^1].Scheduling.Priority);
+            job.Tasks[^1].Scheduling.Priority, job.Tasks[^1].Scheduling.Limits.SingleOrDefault(), job.Tasks[^1].DependsOn.Count);
+    }
+
+    [Fact]
+    public async Task Escaping_does_not_count_toward_the_length_of_a_concurrency_key()
+    {
+        await using var cluster = Clusters.Mailing(out _);
+        var options = new JobOptions { ConcurrencyKey = new string('$', SchedulingReader.KeyLengthMax) };
+
+        var job = await cluster.Client.EnqueueAsync<IOpen>(open => open.Once(), options);
+
+        var stored = await cluster.Client.GetInputAsync(new() { WorkflowId = job.Id });
+        var limit = WorkflowReader.FromCanonical(Encoding.UTF8.GetBytes(stored.DocumentJson)).Definition!.Tasks[0].Scheduling.Limits[0];
+        Assert.Equal(options.ConcurrencyKey, ValueTemplate.Parse(limit.Key, out _)!.Fill(static _ => "$"));
     }
 
     [Theory]

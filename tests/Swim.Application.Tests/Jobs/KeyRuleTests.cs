@@ -129,7 +129,9 @@ public sealed class KeyRuleTests
         var sent = JobCalls.CreateSubmission(cluster.Client, (Mailer m) => m.Send(7), new(), null).Finalized(cluster.Client.Environment);
 
         var job = (V1.EnqueueJobRequest)sent.Message;
-        Assert.Equal(new() { Handler = "mail:send", ArgumentsJson = job.ArgumentsJson, Key = job.Key, KeyIsGenerated = true }, job);
+        Assert.Equal(
+            new() { Handler = "mail:send", ArgumentsJson = job.ArgumentsJson, Key = job.Key, KeyIsGenerated = true, Consistency = "any" },
+            job);
     }
 
     [Fact]

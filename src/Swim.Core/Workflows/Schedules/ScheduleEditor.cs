@@ -156,8 +156,9 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
             || (old.Cells.BytesOf(old.Stored.Input) is { } input && JsonRewriter.AreEqual(input.Span, command.Input.Span)))
         && BytesOf(old.Stored.Options).AsSpan().SequenceEqual(BytesOf(command.Options));
 
+    // Whether a worker was connected at the time of a save doesn't make it another schedule.
     private static byte[] BytesOf(SubmissionOptions? options) =>
-        CellPayloads.Write((ref writer) => writer.WriteOptional(options, SubmissionOptions.Write));
+        CellPayloads.Write((options ?? new SubmissionOptions()) with { IsConsistencyUnknown = false }, SubmissionOptions.Write);
 
     // Error: SCHEDULE_EXISTS (conflict). A different recurring job has this name.
     // Remedy: Choose another name, or add `--replace`.

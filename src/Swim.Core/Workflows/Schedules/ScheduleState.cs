@@ -199,9 +199,12 @@ internal sealed class ScheduleState(TurnContext turn, CellStore store, WorkflowC
         {
             By = stored.By == StoredSchedule.Anonymous ? null : stored.By,
             Zone = ZoneAt(Timetables.OccurrenceOf(key) ?? NowMs),
-            Options = stored.Options is { } options
-                ? new SubmissionOptions { Headers = options.Headers, FailureHandler = options.FailureHandler }
-                : null,
+            Options = stored.Options is not { } options ? null : new SubmissionOptions
+            {
+                Headers = options.Headers,
+                FailureHandler = options.FailureHandler,
+                IsConsistencyUnknown = options.IsConsistencyUnknown,
+            },
         };
     }
 

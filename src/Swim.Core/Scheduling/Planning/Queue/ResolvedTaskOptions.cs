@@ -44,7 +44,7 @@ internal sealed class ResolvedTaskOptions
         // A compensation must never wait for a circuit breaker.
         if (breaker is not null && !(cells.IsUndo && task.Scheduling.Breaker is null))
             Breaker = new(cells.Submission!.Namespace, breaker with { Category = CategoryOf(breaker) });
-        if (declared is { NeedsMajority: true } && task.Scheduling.UsesHandlerSettings) CheckConsistency(cells.Definition!);
+        if (declared is { NeedsMajority: true } && cells.Submission!.Options is { IsConsistencyUnknown: true }) RequireMajority();
     }
 
     public WorkflowCells Cells => _cells;
@@ -127,12 +127,11 @@ internal sealed class ResolvedTaskOptions
     }
 
     // A job's consistency can't be raised later, and without it the job could run on both sides of a partition.
-    private void CheckConsistency(WorkflowDefinition definition)
+    private void RequireMajority()
     {
-        if (Task.Id != JobConventions.TaskId || definition.Consistency == WorkflowConsistency.Majority) return;
-
-        // Error: NEEDS_MAJORITY (attempt). The handler has `NeedsMajority`, but the job was enqueued without that consistency.
-        // Remedy: Enqueue the job again with the consistency `majority`. In C#, put `NeedsMajority` on the interface that the caller uses.
+        // Error: NEEDS_MAJORITY (attempt). The handler has `NeedsMajority`, which neither the caller nor a worker had declared when the job
+        // was enqueued or its schedule was saved.
+        // Remedy: Enqueue the job or save the schedule again. In C#, put `NeedsMajority` on the interface that the caller uses.
         Failure ??= new TaskFailure(
             "NEEDS_MAJORITY", $"{Task.Tool} runs only with majority consistency. Enqueue the job again with that consistency.",
             Retryable: false);

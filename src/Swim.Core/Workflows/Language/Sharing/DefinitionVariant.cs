@@ -16,7 +16,7 @@ internal readonly record struct DefinitionVariant(string[]? Labels, string? Key)
     public static DefinitionVariant? Extract(ReadOnlySpan<byte> canonical, IBufferWriter<byte> rest)
     {
         if (canonical.IndexOf("\"labels\""u8) < 0 && canonical.IndexOf("\"concurrency\""u8) < 0) return null;
-        var parts = VaryingParts.Find(canonical);
+        var parts = VaryingParts.Find(canonical, isStored: true);
         var copied = 0;
         string[]? labels = null;
         if (parts.LabelsRange is { } at)

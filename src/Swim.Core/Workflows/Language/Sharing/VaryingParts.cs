@@ -12,6 +12,14 @@ internal struct VaryingParts
 
     private static readonly JsonReaderOptions Options = new() { MaxDepth = 2 * DocumentLimits.DepthMax };
 
+    // The expressions with which a client escapes a dollar sign and an opening brace in a key, in the submitted and the stored syntax.
+    private static readonly (string Submitted, string Stored)[] Escapes =
+    [
+        EscapeOf(@"true ? '\x24' : $RUN"), EscapeOf(@"true ? '\x7b' : $RUN"),
+    ];
+
+    private bool _isStored;
+
     public static ReadOnlySpan<byte> KeyPlaceholderJson => "\"swim-key-placeholder\""u8;
 
     /// <summary>Gets the byte range of the <c>labels</c> object, or null if there is none.</summary>
@@ -26,10 +34,10 @@ internal struct VaryingParts
     /// <summary>Gets the byte range of the key, including its quotes.</summary>
     public Range KeyRange { get; private set; }
 
-    /// <summary>Searches a document. Nothing is found if the document is malformed.</summary>
-    public static VaryingParts Find(ReadOnlySpan<byte> json)
+    /// <summary>Searches a submitted or a stored document. Nothing is found if the document is malformed.</summary>
+    public static VaryingParts Find(ReadOnlySpan<byte> json, bool isStored = false)
     {
-        var parts = default(VaryingParts);
+        var parts = new VaryingParts { _isStored = isStored };
         try
         {
             var reader = new Utf8JsonReader(json, Options);
@@ -46,11 +54,20 @@ internal struct VaryingParts
         return parts;
     }
 
-    /// <summary>
-    /// Returns true if the key has a valid length and no references, so that it can replace the placeholder without being parsed.
-    /// </summary>
-    public static bool IsLiteral(ReadOnlySpan<char> key) =>
+    /// <summary>Converts a key that has no references except for a client's escapes to the stored syntax, without parsing it.</summary>
+    public static string ToStored(string escaped) =>
+        Escapes.Aggregate(escaped, static (key, escape) => key.Replace(escape.Submitted, escape.Stored, StringComparison.Ordinal));
+
+    private static (string, string) EscapeOf(string expression) =>
+        ("${{ " + expression + " }}", Variables.OfExpression(expression).ToString());
+
+    // Returns true if a submitted key has a valid length and no references, so that it can replace the placeholder without being parsed.
+    private static bool IsLiteral(ReadOnlySpan<char> key) =>
         key.Length is > 0 and <= SchedulingReader.KeyLengthMax && !key.Contains('$') && !key.Contains("{{", StringComparison.Ordinal);
+
+    // The same for a stored key. Escapes are allowed, because they add no dependency and can't be invalid.
+    private static bool IsStoredLiteral(string key) => key.Length > 0 && !ValueTemplate.IsIn(
+        Escapes.Aggregate(key, static (rest, escape) => rest.Replace(escape.Stored, " ", StringComparison.Ordinal)));
 
     private static bool NextMember(ref Utf8JsonReader reader) => reader.Read() && reader.TokenType == JsonTokenType.PropertyName;
 
@@ -115,10 +132,11 @@ internal struct VaryingParts
     {
         reader.Skip();
         if (reader.TokenType != JsonTokenType.String) return;
-        var key = reader.GetString();
+        var key = reader.GetString()!;
+        if (!(_isStored ? IsStoredLiteral(key) : IsLiteral(key))) return;
 
         // A key that consists only of digits is valid in `{ key: "4" }`, but the workflow reader rejects it as `concurrency: "4"`.
-        if (!IsLiteral(key) || !(mayBeNumeric || key.AsSpan().ContainsAnyExceptInRange('0', '9'))) return;
+        if (!mayBeNumeric && !key.AsSpan().ContainsAnyExceptInRange('0', '9')) return;
         Key = key;
         KeyRange = (int)reader.TokenStartIndex..(int)reader.BytesConsumed;
     }
