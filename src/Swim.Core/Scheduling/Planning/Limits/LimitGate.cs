@@ -66,7 +66,8 @@ internal sealed class LimitGate(TurnContext turn, CellStore store, DeclaredLimit
     private readonly ContenderGate _contenders = new(turn.Settings.Aging);
 
     // A throttle is a rate limit that an operator has put on a pool or handler. The memory of a `PermitRequest` is accounted for only if
-    // its task has other limits, so only the first tasks of a throttled backlog get a request.
+    // its task has other limits, so only the first tasks of a throttled backlog get a request. On a full node, the same applies to a
+    // backlog whose limits are all declared by its handler, because no memory was reserved for those requests.
     private readonly KeyedSemaphore<ThrottledTask, (string Namespace, TaskNeed Need)> _throttled = new(turn.Settings.Aging);
 
     private readonly PermitTable _permits = new(turn);
@@ -95,6 +96,10 @@ internal sealed class LimitGate(TurnContext turn, CellStore store, DeclaredLimit
 
     /// <summary>The number of tasks that are waiting for limits or holding them.</summary>
     public int Count => _requests.Count + _trials.Tasks.Count;
+
+    // The requests that one handler's tasks may open while memory is full.
+    private int RequestsOnFullNodeMax =>
+        (int)Math.Clamp(store.Resources.Shares.GrowthStep / MemoryAccount.PerPermitRequest, 1, AwaitingSlotMax);
 
     /// <summary>The permits of limits, and those of trials.</summary>
     public IEnumerable<PermitTable> PermitTables => [_permits, _trials.Permits];
@@ -208,7 +213,13 @@ internal sealed class LimitGate(TurnContext turn, CellStore store, DeclaredLimit
     public string? DescribeWait(TaskRef task)
     {
         if (_trials.DescribeWait(task) is { } trial) return trial;
-        if (_throttled.BlockersOf(new(task)) is not null) return "the rate limit under which its pool or handler was resumed.";
+        if (_throttled.BlockersOf(new(task)) is not null)
+        {
+            return store.Find(task.Workflow) is { Definition: { } definition } cells && MayBeLimited(cells, definition.Tasks[task.Task])
+                ? "its handler's limits, behind earlier tasks, because memory is short."
+                : "the rate limit under which its pool or handler was resumed.";
+        }
+
         if (_requests.GetValueOrDefault(task) is not { HasStarted: false } request) return null;
         if (_workflowConcurrency.BlockersOf(request) is { } others)
             return $"the workflow's max_concurrency. {LimitText.HeldBy(others.Select(static candidate => candidate.Options.Task.Id), others.Count)}";
@@ -306,9 +317,10 @@ internal sealed class LimitGate(TurnContext turn, CellStore store, DeclaredLimit
         if (_requests.GetValueOrDefault(options.Ref) is { HasStarted: false, Options: var old }
             && (old.Precedence.Key != options.Precedence.Key || !old.Limits.SequenceEqual(options.Limits)))
             Close(options.Ref, isHandedOver: false);
-        if (options.Limits.Count > options.Throttles.Length || MaxConcurrencyOf(cells) is not null) _throttled.Leave(new(options.Ref));
-        else if (!TryEnterThrottle(cells, options)) return false;
-        else if (options.Throttles.Length == 0) return true;
+        var hasLimits = options.Limits.Count > options.Throttles.Length || MaxConcurrencyOf(cells) is not null;
+        if (!(hasLimits ? LacksMemory(options) : options.Throttles.Length > 0)) _throttled.Leave(new(options.Ref));
+        else if (!TryEnterThrottle(cells, options, hasLimits ? RequestsOnFullNodeMax : AwaitingSlotMax)) return false;
+        if (!hasLimits && options.Throttles.Length == 0) return true;
 
         if (Find(options.Ref, generation, attempt) is { } existing)
             return existing.HasStarted
@@ -319,14 +331,21 @@ internal sealed class LimitGate(TurnContext turn, CellStore store, DeclaredLimit
         return false;
     }
 
-    private bool TryEnterThrottle(WorkflowCells cells, ResolvedTaskOptions options)
+    private bool TryEnterThrottle(WorkflowCells cells, ResolvedTaskOptions options, int max)
     {
         var task = new ThrottledTask(options.Ref);
-        if (options.Throttles.Length == 0) _throttled.Leave(task);
-        else if (!_throttled.IsAdmitted(task))
-            _throttled.Enter(task, (cells.Submission!.Namespace, options.Task.Need), AwaitingSlotMax, options.Precedence);
-        return options.Throttles.Length == 0 || _throttled.IsAdmitted(task);
+        if (_throttled.IsAdmitted(task)) return true;
+        _throttled.Enter(task, (cells.Submission!.Namespace, options.Task.Need), max, options.Precedence);
+        return false;
     }
+
+    // The owners of a task charge the memory of its request only if the task has stored limits.
+    private static bool IsChargedByPlanner(ResolvedTaskOptions options) =>
+        options.Task.Scheduling.Limits.Count == 0 && options.Limits.Count > options.Throttles.Length;
+
+    // A task that got its request while there was room keeps it.
+    private bool LacksMemory(ResolvedTaskOptions options) => store.Resources.IsMemoryFull && IsChargedByPlanner(options)
+        && (!_requests.ContainsKey(options.Ref) || _throttled.IsAdmitted(new(options.Ref)));
 
     // An unfinished task that is dropped here now belongs to another planner.
     private bool IsHandedOver(TaskRef task) => store.Find(task.Workflow)?.Run?[task.Task].IsTerminal() != true;
@@ -339,11 +358,7 @@ internal sealed class LimitGate(TurnContext turn, CellStore store, DeclaredLimit
     private PermitRequest Open(WorkflowCells cells, ResolvedTaskOptions options, int generation, int attempt)
     {
         Close(options.Ref, isHandedOver: false);
-
-        // The owners of a task charge the memory of its request only if the task has stored limits.
-        var bytes = options.Task.Scheduling.Limits.Count == 0 && options.Limits.Count > options.Throttles.Length
-            ? MemoryAccount.PerPermitRequest
-            : 0;
+        var bytes = IsChargedByPlanner(options) ? MemoryAccount.PerPermitRequest : 0;
         store.Resources.Memory.Add(bytes);
         return _requests[options.Ref] = new PermitRequest(cells, options, generation, attempt) { ChargedBytes = bytes };
     }
