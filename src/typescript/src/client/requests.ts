@@ -49,7 +49,7 @@ export function jobRequest(handler: Handler | string, args: unknown, options: En
     handler: nameOf(handler),
     argumentsJson: toArgumentsJson(args, typeof handler !== 'string'),
     aliases: [...(declared.aliases ?? [])],
-    consistency: options.consistency ?? (declared.needsMajority ? 'majority' : ''),
+    consistency: options.consistency ?? (declared.needsMajority ? 'majority' : typeof handler === 'string' ? '' : 'any'),
     key: options.key ?? newKey(),
     keyIsGenerated: options.key === undefined,
     delayMs: toInt64(options.delay) ?? 0n,
