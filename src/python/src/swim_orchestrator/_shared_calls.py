@@ -23,7 +23,7 @@ _JOB_BYTES_MAX = 16 << 10
 
 # A node answers when its slowest job is stored. These are the seconds that the others wait for that job. A node needs longer for a large
 # burst, so the time grows with each call in progress.
-_WAIT = 0.5
+_WAIT = 0.25
 _WAIT_PER_CALL = 0.001
 _WAIT_MAX = 5.0
 
