@@ -9,7 +9,7 @@ from typing import Any
 from swim_orchestrator import AttemptLogHandler, handler
 from swim_orchestrator._attempt import Attempt
 from swim_orchestrator._executor import Executor
-from swim_orchestrator._messages import NodeMessage
+from swim_orchestrator._messages import NodeMessage, WorkerMessage
 from swim_orchestrator._outbox import Outbox
 
 
@@ -31,9 +31,12 @@ class AttemptCase(unittest.TestCase):
         attempt.start()
         return attempt
 
+    def next_messages(self) -> list[Any]:
+        return [WorkerMessage(**fields) for fields in self.woken.get(timeout=60).take(1)]
+
     def outcome(self) -> Any:
         while True:
-            for message in self.woken.get(timeout=60).take(1):
+            for message in self.next_messages():
                 if not message.HasField("log"):
                     return message
                 self.log.append(f"{message.log.level}: {message.log.text}")

@@ -8,11 +8,12 @@ import logging
 import sys
 import threading
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 from unittest import mock
 
 from attempt_case import AttemptCase
-from swim_orchestrator import Context, PermanentError, Swim, TaskError, handler
+from swim_orchestrator import Cancelled, Context, PermanentError, Swim, TaskError, _tracing, handler
 from swim_orchestrator._attempt import Attempt
 from swim_orchestrator._executor import Executor
 from swim_orchestrator._messages import NodeMessage
@@ -117,7 +118,7 @@ class AttemptTests(AttemptCase):
             gate.set()
             last = None
             while last is None or last.HasField("checkpoint_json"):
-                last = [last, *self.woken.get(timeout=60).take(1)][-1]
+                last = [last, *self.next_messages()][-1]
 
             actual = (last.stopped, last.unfinished.output_json, last.unfinished.checkpoint_advanced, last.output_json)
             self.assertEqual((True, "7", True, "") if checks else (False, "", False, "8"), actual)
@@ -182,6 +183,31 @@ class AttemptTests(AttemptCase):
         self.start(charge)
         self.assertEqual("DECLINED", self.outcome().failure.code)
 
+    def test_a_cancellation_wakes_every_sleeping_thread(self) -> None:
+        job, sleeping = Context(), threading.Semaphore(0)
+        wait = threading.Event.wait
+
+        def announce(event: threading.Event, timeout: float | None = None) -> bool:
+            if timeout == 60:
+                sleeping.release()
+            return wait(event, timeout)
+
+        with ThreadPoolExecutor(4) as pool, mock.patch.object(threading.Event, "wait", announce):
+            sleeps = [pool.submit(job.sleep, 60) for _ in range(4)]
+            self.assertTrue(all(sleeping.acquire(timeout=30) for _ in sleeps))
+            job.simulate_cancellation()
+            self.assertEqual([Cancelled] * 4, [type(sleep.exception(30)) for sleep in sleeps])
+
+    def test_a_plain_attempt_creates_nothing_for_features_that_it_does_not_use(self) -> None:
+        with (
+            mock.patch.object(_tracing, "_trace", None),
+            mock.patch.object(self.executor, "in_thread", contextvars.Context().run),
+            mock.patch("threading.Event", side_effect=AssertionError),
+            mock.patch("contextlib.ExitStack", side_effect=AssertionError),
+        ):
+            self.start(lambda job: 7)
+        self.assertEqual("7", self.outcome().output_json)
+
     def test_missing_arguments_are_retried_only_for_jobs(self) -> None:
         for task_id, is_permanent in [("swim-job", False), ("mail", True)]:
             self.start(lambda job, to: None, task_id)
@@ -194,7 +220,7 @@ class AttemptTests(AttemptCase):
         for number in range(100_000):
             outbox.log("info", str(number))
         self.assertEqual([], outbox.take(1))
-        entries = [message.log.text for message in outbox.take(2)]
+        entries = [fields["log"]["text"] for fields in outbox.take(2)]
         self.assertEqual((f"{100_001 - len(entries)} entries were dropped.", "99999"), (entries[0], entries[-1]))
         self.assertLess(len(entries), 5_000)
 

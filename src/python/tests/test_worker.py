@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import Any
 from unittest import mock
 
-from swim_orchestrator import Context, SwimError, _executor, _session, _worker, handler
+from swim_orchestrator import Context, SwimError, _connection, _executor, _session, _worker, handler
 from swim_orchestrator._connection import Connection
 from swim_orchestrator._messages import NodeMessage, WorkerMessage
 from swim_orchestrator._outbox import Outbox
@@ -147,6 +147,11 @@ class OutputTests(unittest.TestCase):
             WorkerMessage(token="2", output_json="null"),
         ]
         self.assertEqual(expected, self.send(["7", "8", "null"]))
+
+    def test_outputs_that_share_a_message_get_none_of_their_own(self) -> None:
+        with mock.patch.object(_connection, "WorkerMessage", wraps=WorkerMessage) as create:
+            [message] = self.send(["7"] * 16)
+        self.assertEqual((16, 1), (len(message.outputs.outputs), create.call_count))
 
     def test_large_outputs_stay_separate(self) -> None:
         self.assertEqual(["0", "1"], [message.token for message in self.send(["1" * 100_000] * 2)])

@@ -15,7 +15,7 @@ from typing import Any
 
 from ._context import Context
 from ._copies import current, is_instance, register
-from ._django import task_connections, thread_connections
+from ._django import ThreadConnections, task_connections
 from ._documents import ChildWorkflow, fields_of_workflow
 from ._errors import Cancelled, PermanentError, Snooze, TaskError
 from ._executor import Executor
@@ -66,13 +66,14 @@ class Attempt:
     ) -> None:
         self.outbox = outbox
         self.lease_until_unix_ms: int = assignment.lease_until_unix_ms
-        # Such a task fails if its attempt stops for any reason, so it is better to start it late than to hand it back.
         self._assignment = assignment
         self._handler = handler
         self._executor = executor
         self._middleware = middleware
         self._is_stopping = is_stopping
-        self._has_sensitive_values = bool(assignment.headers.get(HEADER) or (handler and handler._sensitive_paths))
+        # Each access to a protobuf map is slow.
+        headers = dict(assignment.headers) if assignment.headers else {}
+        self._has_sensitive_values = bool(headers.get(HEADER) or (handler and handler._sensitive_paths))
         self._lock = threading.Lock()
         self._task: asyncio.Task[Any] | None = None
         self._is_awaiting = False
@@ -88,16 +89,16 @@ class Attempt:
             is_last_attempt=assignment.last_attempt,
             idempotency_key=assignment.idempotency_key,
             fencing_token=assignment.fencing_token,
-            headers=MappingProxyType(visible_headers(assignment.headers)),
+            headers=MappingProxyType(visible_headers(headers)),
             traceparent=assignment.traceparent,
             tracestate=assignment.tracestate,
-            _hidden_headers=hidden_headers(assignment),
+            _hidden_headers=hidden_headers(headers),
             _outbox=outbox,
         )
 
     def start(self) -> None:
         try:
-            if self._handler and inspect.iscoroutinefunction(self._handler._function):
+            if self._handler and self._handler._is_async:
                 self._start_task(self._run_async)
             else:
                 self._executor.in_thread(self._run)
@@ -149,7 +150,7 @@ class Attempt:
             return
         with self._running():
             try:
-                with thread_connections(), around(self._middleware, self._context):
+                with ThreadConnections(), around(self._middleware, self._context):
                     result = self._call()
                     # A synchronous decorator or a lambda can hide an asynchronous function.
                     self._succeed(self._wait_for(result) if inspect.isawaitable(result) else result)

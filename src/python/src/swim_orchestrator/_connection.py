@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from ._grpc import Stream
 from ._messages import Message, WorkerMessage
-from ._outbox import Outbox
+from ._outbox import MessageFields, Outbox
 from ._token import Token
 
 # Outputs stop waiting for further ones as soon as they have this many characters together.
@@ -26,25 +26,25 @@ class Connection:
         self.is_finished = False
         self._number = number
         self._hello = hello
-        self._queue: queue.SimpleQueue[Message | Outbox | None] = queue.SimpleQueue()
+        self._queue: queue.SimpleQueue[MessageFields | Outbox | None] = queue.SimpleQueue()
 
-    def send(self, item: Message | Outbox) -> None:
+    def send(self, item: MessageFields | Outbox) -> None:
         """Queues a message, or an outbox whose messages are taken when its turn comes."""
         self._queue.put(item)
 
     def outgoing(self) -> Iterator[Message]:
         """Yields the messages in order. Outputs that are queued in a row share one message, because gRPC's cost is mostly per message."""
         yield self._hello
-        outputs: list[Message] = []
+        outputs: list[MessageFields] = []
         length = 0
         while (item := self._queue.get()) is not None:
-            for message in item.take(self._number) if isinstance(item, Outbox) else [item]:
-                if message.HasField("output_json") and self.ping is not None and self.ping.supports_outputs:
-                    outputs.append(message)
-                    length += len(message.token) + len(message.output_json)
+            for fields in item.take(self._number) if isinstance(item, Outbox) else [item]:
+                if "output_json" in fields and self.ping is not None and self.ping.supports_outputs:
+                    outputs.append(fields)
+                    length += len(fields["token"]) + len(fields["output_json"])
                 else:
                     yield from _take_as_one(outputs)
-                    yield message
+                    yield WorkerMessage(**fields)
             if length >= _FULL_BATCH_LENGTH or self._queue.empty():
                 yield from _take_as_one(outputs)
                 length = 0
@@ -61,9 +61,9 @@ class Connection:
         self.finish()
 
 
-def _take_as_one(outputs: list[Message]) -> Iterator[Message]:
+def _take_as_one(outputs: list[MessageFields]) -> Iterator[Message]:
     if len(outputs) > 1:
-        yield WorkerMessage(outputs={"outputs": [{"token": one.token, "output_json": one.output_json} for one in outputs]})
-    else:
-        yield from outputs
+        yield WorkerMessage(outputs={"outputs": outputs})
+    elif outputs:
+        yield WorkerMessage(**outputs[0])
     outputs.clear()

@@ -74,7 +74,6 @@ class Context:
     _has_finished: bool = field(default=False, init=False, repr=False)
     _hidden_headers: Mapping[str, str] = field(default_factory=dict, repr=False)
     _outbox: Outbox = field(default_factory=Recorder, repr=False)
-    _woken: threading.Event = field(default_factory=threading.Event, init=False, repr=False)
 
     @property
     def cancelled(self) -> bool:
@@ -144,6 +143,12 @@ class Context:
 
         recorder.on_checkpoint = cancel_if_due
         cancel_if_due()
+
+    @property
+    def _woken(self) -> threading.Event:
+        # Few attempts sleep or are cancelled, so the event is created at its first use. setdefault gives all threads the same one.
+        event: threading.Event = vars(self).setdefault("_event", threading.Event())
+        return event
 
     def _cancel(self, reason: str) -> None:
         self.cancel_reason = reason

@@ -10,12 +10,14 @@ from typing import Any
 _log = logging.getLogger(__package__)
 
 
-def thread_connections() -> contextlib.ExitStack:
+class ThreadConnections:
     """Closes the thread's broken and expired connections before and after a synchronous handler, because threads are reused."""
-    _close_old()
-    stack = contextlib.ExitStack()
-    stack.callback(_close_old)
-    return stack
+
+    def __enter__(self) -> None:
+        _close_old()
+
+    def __exit__(self, *_: object) -> None:
+        _close_old()
 
 
 async def task_connections() -> contextlib.AsyncExitStack:

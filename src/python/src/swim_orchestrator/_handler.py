@@ -52,6 +52,7 @@ class Handler(Target[T_co], Generic[P, T_co]):
         self.name = name
         self.aliases = tuple(alias for alias in dict.fromkeys(aliases) if alias != name)
         self._function = function
+        self._is_async = inspect.iscoroutinefunction(function)
         self._parameters = Parameters(name, function)
         self._task = task
         self._by = by

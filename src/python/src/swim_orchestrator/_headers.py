@@ -3,7 +3,6 @@
 from collections.abc import Mapping
 
 from ._copies import running_job
-from ._messages import Message
 from ._sensitive import HEADER
 
 # Work inherits the labels of the running job. It also inherits the mark of a failure report, which prevents endless reports.
@@ -18,9 +17,9 @@ def visible_headers(headers: Mapping[str, str]) -> dict[str, str]:
     return {name: value for name, value in headers.items() if name not in _HIDDEN}
 
 
-def hidden_headers(assignment: Message) -> dict[str, str]:
+def hidden_headers(headers: Mapping[str, str]) -> dict[str, str]:
     """Returns the headers of an assignment that pass on although its handler can't read them."""
-    return {name: assignment.headers[name] for name in _HIDDEN_AND_INHERITED if name in assignment.headers}
+    return {name: headers[name] for name in _HIDDEN_AND_INHERITED if name in headers}
 
 
 def inherited_headers(explicit: Mapping[str, str | None] | None) -> dict[str, str]:

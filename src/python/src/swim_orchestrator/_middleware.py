@@ -3,7 +3,7 @@
 import contextlib
 import functools
 import inspect
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import AbstractContextManager
 from typing import Any, TypeAlias
 
@@ -26,8 +26,10 @@ def validate(middleware: Iterable[Middleware]) -> tuple[Middleware, ...]:
     return layers
 
 
-def around(middleware: Iterable[Middleware], job: Context) -> contextlib.ExitStack:
+def around(middleware: Sequence[Middleware], job: Context) -> AbstractContextManager[object]:
     """Enters the middleware in order. Each can replace an exception, but none can suppress it, because there would be no result."""
+    if not middleware:
+        return contextlib.nullcontext()
     with contextlib.ExitStack() as stack:
         for layer in middleware:
             manager = layer(job)

@@ -229,11 +229,12 @@ class Operations:
         return JobHandle(job, self._namespace) if isinstance(job, str) else job
 
     def _handle_of(self, kind: Callable[..., J], namespace: str, response: Message, has_own_key: bool, hint: Any) -> J:
-        for warning in response.warnings:
+        warnings = tuple(response.warnings)
+        for warning in warnings:
             self._warn_once(warning)
         # A generated key exists only if an earlier try of the same call stored it.
         existing = response.existing and has_own_key
-        return kind(response.workflow_id, namespace, existing, response.key_unconfirmed, tuple(response.warnings), hint, self)
+        return kind(response.workflow_id, namespace, existing, response.key_unconfirmed, warnings, hint, self)
 
     def _warn_once(self, warning: str) -> None:
         if warning not in self._warned and len(self._warned) < _WARNINGS_MAX:

@@ -4,9 +4,12 @@ import threading
 import time
 from collections import deque
 from collections.abc import Callable
+from typing import Any, TypeAlias
 
 from ._json_writer import well_formed
-from ._messages import Message, WorkerMessage
+
+# The fields of a WorkerMessage. The connection creates the message, because several outputs can share one.
+MessageFields: TypeAlias = dict[str, Any]
 
 _TEXT_LENGTH_MAX = 8 * 1024
 _LOG_LENGTH_MAX = 80 * 1024
@@ -95,7 +98,7 @@ class Outbox:
                 self._is_queued = True
                 self._wake(self)
 
-    def take(self, connection: int) -> list[Message]:
+    def take(self, connection: int) -> list[MessageFields]:
         """Returns the messages that the connection with this number hasn't sent, with the final message last."""
         with self._lock:
             # The writer of a closed connection can still be running, and must not take messages from its successor.
@@ -104,20 +107,23 @@ class Outbox:
             if connection > self._connection:
                 self._connection, self._unsent = connection, set(self._latest)
             now = time.monotonic()
-            entries = [("warn", f"{self._dropped} entries were dropped."), *self._log] if self._dropped else list(self._log)
-            fields: list[tuple[str, object]] = [("log", {"level": level, "text": text}) for level, text in entries]
+            if self._dropped:
+                self._log.appendleft(("warn", f"{self._dropped} entries were dropped."))
+            messages: list[MessageFields] = []
+            while self._log:
+                level, text = self._log.popleft()
+                messages.append({"token": self._token, "log": {"level": level, "text": text}})
             if "extend_ms" in self._unsent:
                 self._latest["extend_ms"] = max(0, round((self._deadline - now) * 1000))
-            fields += [(kind, value) for kind, value in self._latest.items() if kind in self._unsent]
-            self._log.clear()
+            for kind, value in self._latest.items():
+                if kind in self._unsent:
+                    messages.append({"token": self._token, kind: value, **(self._with_stopped if kind == "stopped" else {})})
             self._unsent.clear()
             self._log_length = self._dropped = 0
             self._is_queued = False
-            if fields:
+            if messages:
                 self._next_send = now + _SEND_INTERVAL
-        return [
-            WorkerMessage(token=self._token, **{kind: value}, **(self._with_stopped if kind == "stopped" else {})) for kind, value in fields
-        ]
+            return messages
 
     def _put(self, kind: str, value: object) -> None:
         with self._lock:

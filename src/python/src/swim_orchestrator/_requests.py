@@ -122,7 +122,8 @@ class JobRequest:
             members = handler._parameters.prepare(members)
             self._result_hint = handler._parameters.result_hint
             self._message.handler = handler.name
-            self._message.aliases.extend(handler.aliases)
+            if handler.aliases:
+                self._message.aliases.extend(handler.aliases)
             # The header masks the job even before a worker has declared the handler.
             marks.update(handler._sensitive_paths)
             if handler._task.limits.needs_majority and not self._message.consistency:
@@ -145,7 +146,8 @@ class JobRequest:
         else:
             request.key, request.key_is_generated = new_key(), True
         _name_origin(request)
-        request.headers.update(inherited_headers(self._explicit_headers))
+        if inherited := inherited_headers(self._explicit_headers):
+            request.headers.update(inherited)
         return request
 
 

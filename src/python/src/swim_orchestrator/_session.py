@@ -117,7 +117,7 @@ class Session:
         with self._lock:
             self._is_draining = True
             if self._connection and self._connection.ping is not None:
-                self._connection.send(WorkerMessage(drain=True))
+                self._connection.send({"drain": True})
 
     def cancel_all(self, reason: str) -> int:
         """Returns the number of handlers that were asked to stop."""
@@ -155,7 +155,7 @@ class Session:
         _log.log(level, "The worker takes no tasks for now, and has returned %d to the cluster. %s", count, self._executor.describe_stall())
 
     def _send_heartbeat(self, connection: Connection) -> None:
-        connection.send(WorkerMessage(heartbeat=True, stalled=self._is_stalled or connection.is_renewing))
+        connection.send({"heartbeat": True, "stalled": self._is_stalled or connection.is_renewing})
 
     def _check_token(self, connection: Connection) -> None:
         """Replaces a stream whose token file has changed, because a stream keeps the grants with which it was opened.
@@ -218,7 +218,8 @@ class Session:
         # A node that keeps a finished stream open counts as silent.
         if not connection.is_finished:
             connection.silent_ticks = 0
-        kind, attempt = message.WhichOneof("kind"), self._attempts.get(message.token)
+        kind, token = message.WhichOneof("kind"), message.token
+        attempt = self._attempts.get(token)
         if kind == "ping":
             self._on_ping(connection, message.ping)
         elif kind == "batch":
@@ -226,7 +227,7 @@ class Session:
                 self._receive(connection, part)
         elif attempt is None:
             if kind == "assignment":
-                self._start(message.token, message.assignment)
+                self._start(token, message.assignment)
         elif kind == "cancel":
             attempt.cancel(message.cancel or "CANCELLED")
         elif kind == "lease_until_unix_ms":
@@ -234,7 +235,7 @@ class Session:
         elif kind == "release":
             attempt.cancel("RELEASED")
             with self._lock:
-                del self._attempts[message.token]
+                del self._attempts[token]
 
     def _on_ping(self, connection: Connection, ping: Message) -> None:
         self._check_token(connection)
@@ -243,7 +244,7 @@ class Session:
             self._lease_ends_at, self._ticks_since_ping = time.monotonic() + ping.lease_ms / 1000, 0
             # A heartbeat invites assignments, so the request to drain goes first.
             if is_first and self._is_draining:
-                connection.send(WorkerMessage(drain=True))
+                connection.send({"drain": True})
             self._send_heartbeat(connection)
             if not is_first:
                 return

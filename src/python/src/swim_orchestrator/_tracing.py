@@ -4,6 +4,7 @@ import contextlib
 import importlib
 import logging
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import AbstractContextManager
 from typing import Any
 
 from ._context import Context
@@ -32,8 +33,7 @@ def trace_metadata() -> list[tuple[str, str]]:
     return [(name, value) for name, value in headers.items() if value and value.isascii() and value.isprintable()]
 
 
-@contextlib.contextmanager
-def submission_span(handlers: Sequence[str]) -> Iterator[Callable[[str], None]]:
+def submission_span(handlers: Sequence[str]) -> AbstractContextManager[Callable[[str], None]]:
     """Makes the span of a call that starts work the active span. Yields a function that records the ID of the work.
 
     Args:
@@ -42,9 +42,12 @@ def submission_span(handlers: Sequence[str]) -> Iterator[Callable[[str], None]]:
     span = _start_submission_span(handlers) if _trace else None
     # Without a provider, the span may be invalid, and would hide a trace context that the application passes on.
     if span is None or not span.get_span_context().is_valid:
-        yield lambda _: None
-        return
+        return contextlib.nullcontext(lambda _: None)
+    return _use_submission_span(span)
 
+
+@contextlib.contextmanager
+def _use_submission_span(span: Any) -> Iterator[Callable[[str], None]]:
     def record_id(work_id: str) -> None:
         span.set_attributes({"swim.workflow.id": work_id, "messaging.message.id": work_id})
 
@@ -56,16 +59,16 @@ def submission_span(handlers: Sequence[str]) -> Iterator[Callable[[str], None]]:
             raise
 
 
-@contextlib.contextmanager
-def attempt_span(job: Context) -> Iterator[None]:
+def attempt_span(job: Context) -> AbstractContextManager[object]:
     """Makes a child of the submitter's span the active span."""
-    with contextlib.ExitStack() as stack:
-        if _trace:
-            try:
-                stack.enter_context(_start_span(job))
-            except Exception:
-                _log.exception("The span of %s could not be started.", job.handler)
-        yield
+    if not _trace:
+        return contextlib.nullcontext()
+    stack = contextlib.ExitStack()
+    try:
+        stack.enter_context(_start_span(job))
+    except Exception:
+        _log.exception("The span of %s could not be started.", job.handler)
+    return stack
 
 
 def record_failure(code: str, message: str | None, error: BaseException | None) -> None:

@@ -3,7 +3,6 @@
 import asyncio
 import atexit
 import contextlib
-import inspect
 import logging
 import os
 import secrets
@@ -162,7 +161,7 @@ class Worker:
     def _reject_async_handlers(self) -> None:
         # Greenlets share one thread, so all of them would appear to run inside the event loop.
         for name, handler in self._handlers.items():
-            if inspect.iscoroutinefunction(handler._function):
+            if handler._is_async:
                 raise RuntimeError(f"{name} is asynchronous, but gevent has patched this process. Use 'def', or a worker without gevent.")
 
     def _stop_at_exit(self) -> None:
