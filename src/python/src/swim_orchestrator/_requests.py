@@ -126,8 +126,8 @@ class JobRequest:
                 self._message.aliases.extend(handler.aliases)
             # The header masks the job even before a worker has declared the handler.
             marks.update(handler._sensitive_paths)
-            if handler._task.limits.needs_majority and not self._message.consistency:
-                self._message.consistency = "majority"
+            if not self._message.consistency:
+                self._message.consistency = "majority" if handler._task.limits.needs_majority else "any"
         elif isinstance(handler, str):
             self._message.handler = handler
         else:
