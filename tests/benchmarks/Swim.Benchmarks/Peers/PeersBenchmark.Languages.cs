@@ -5,7 +5,10 @@ namespace Swim.Benchmarks.Peers;
 // This part measures jobs from TypeScript and Python. Their programs are jobs.mjs and jobs.py, which serve.sh starts.
 internal sealed partial class PeersBenchmark
 {
-    private const int BurstWarmUps = 3, BurstRounds = 3;
+    private const int BurstRounds = 5;
+
+    // A node under full load needs about this long to finish JIT compilation.
+    private static readonly TimeSpan BurstWarmUp = TimeSpan.FromSeconds(30);
 
     // A round this short runs its work once.
     private static readonly TimeSpan Once = TimeSpan.FromMilliseconds(1);
@@ -35,10 +38,10 @@ internal sealed partial class PeersBenchmark
                 return null;
             }
 
-            var rates = new List<double>();
-            while (rates.Count < BurstWarmUps + BurstRounds)
-                rates.Add(jobs / (await process.RunAsync($"burst/{InFlight}/{jobs}", 1, Once)).Seconds);
-            var rate = Engine.MedianOf(rates.Skip(BurstWarmUps));
+            var (work, rates) = ($"burst/{InFlight}/{jobs}", new List<double>());
+            for (var warmUp = Stopwatch.StartNew(); warmUp.Elapsed < BurstWarmUp;) await process.RunAsync(work, 1, Once);
+            while (rates.Count < BurstRounds) rates.Add(jobs / (await process.RunAsync(work, 1, Once)).Seconds);
+            var rate = Engine.MedianOf(rates);
             Add($"{engine}/per_s", rate, "jobs/s", Better.Higher);
             return rate;
         }
