@@ -30,6 +30,9 @@ internal sealed class AttentionMonitor(
     /// <summary>Returns the number of archived runs with a failed compensation that this node plans.</summary>
     public Func<int>? CountArchivedFailedUndos { get; set; }
 
+    /// <summary>Adds the dormant runs that this node plans to the result of a scan.</summary>
+    public Action<AttentionCounts>? AddDormantRuns { get; set; }
+
     /// <summary>Returns the latest counts, or null while the first scan is still in progress.</summary>
     public AttentionCounts? Read()
     {
@@ -45,6 +48,7 @@ internal sealed class AttentionMonitor(
         var scan = _scan ??= BeginScan();
         if (!RunStep(scan)) return;
         scan.Counts.Add(Concerns.RollbackFailed, StuckReason.None, CountArchivedFailedUndos?.Invoke() ?? 0);
+        AddDormantRuns?.Invoke(scan.Counts);
         (_latest, _scan) = (scan.Counts, null);
         _nextScanTicks = turn.Now.After(PauseMin + (scan.Steps * PausePerStep));
     }

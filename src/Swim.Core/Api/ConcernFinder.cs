@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Placement;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Scheduling;
@@ -40,7 +41,9 @@ internal readonly record struct WaitingTasks(TaskNeed Need, int Count, bool IsSe
 /// </summary>
 internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, JournalAgreement agreement, HeldWorkMonitor heldWork)
 {
-    private const long StuckAfterMs = 5 * TimeSpan.MillisecondsPerMinute;
+    /// <summary>How long a ready task can wait before its workflow counts as stuck.</summary>
+    public const long StuckAfterMs = 5 * TimeSpan.MillisecondsPerMinute;
+
     private const int BlockBytesMax = 512;
 
     private readonly Dictionary<TaskNeed, bool> _isServedByNeed = [];
@@ -65,6 +68,15 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
     public static Concerns OfState(WorkflowState state, RunFacts? facts) =>
         (state is WorkflowState.Failed or WorkflowState.Partial ? Concerns.Failed : Concerns.None)
         | (facts?.Rollback?.Failed > 0 ? Concerns.RollbackFailed : Concerns.None);
+
+    /// <summary>Returns the awaited events that a list shows for a tree of workflows. Approvals come first.</summary>
+    public static AwaitedEvent[] FirstWaitsOf(IEnumerable<OpenWork> tree) =>
+        [.. tree.SelectMany(static work => work.Waits).OrderByDescending(static wait => wait.NeedsApproval).Take(RunDetails.WaitsMax)];
+
+    /// <summary>Returns true if any worker or node can run the task.</summary>
+    public static bool IsServed(TaskNeed need, PlacementView placement, PoolDirectory workers) => need.IsForWorker
+        ? workers.GroupsOn(placement.TakesTasks).Any(group => group.Slots > 0 && group.Meets(need))
+        : placement.Executors.Any(node => placement.MayRun(node, need));
 
     public Concerns Of(WorkflowCells cells, RunSummary run) => Of(cells, run, out _);
 
@@ -91,10 +103,8 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
     public RunDetails DetailsOf(WorkflowCells cells, RunSummary run)
     {
         var concerns = Of(cells, run);
-        var waits = _treeWork.SelectMany(static work => work.Waits)
-            .OrderByDescending(static wait => wait.NeedsApproval).Take(RunDetails.WaitsMax);
         var (failure, retry) = (RunMasks.Hide(cells, DerivedRun.Of(cells).Failure), TreeActivity.Of(cells, turn.Now.WallMs).Retry);
-        return new RunDetails(concerns, failure, [.. waits], _treeWork.Sum(static work => work.WaitCount), run.HasUndos)
+        return new RunDetails(concerns, failure, FirstWaitsOf(_treeWork), _treeWork.Sum(static work => work.WaitCount), run.HasUndos)
         {
             Added = run.Added,
             Block = DescribeBlock(cells),
@@ -166,7 +176,5 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
         return concerns;
     }
 
-    private bool IsServed(TaskNeed need) => need.IsForWorker
-        ? offers.Directory.GroupsOn(turn.Placement.TakesTasks).Any(group => group.Slots > 0 && group.Meets(need))
-        : turn.Placement.Executors.Any(node => turn.Placement.MayRun(node, need));
+    private bool IsServed(TaskNeed need) => IsServed(need, turn.Placement, offers.Directory);
 }

@@ -1,4 +1,3 @@
-using System.Collections;
 using Swim.Core.Contract;
 using Swim.Core.State;
 using Swim.Core.Workflows;
@@ -20,8 +19,8 @@ internal sealed class CountCache(CountCache.Subject subject)
     /// <summary>The time at which the cache is dropped, unless it is used again.</summary>
     public long UntilTicks { get; set; }
 
-    /// <summary>The tally of each history file. A file gets another array of live entries whenever one of them changes.</summary>
-    public Dictionary<HistoryFile, (BitArray LiveEntries, OverviewTally Tally)> Files { get; set; } = [];
+    /// <summary>The tally of each history file.</summary>
+    public Dictionary<HistoryFile, FileTally> Files { get; set; } = [];
 
     /// <summary>Returns the valid segment that starts at a position. Any other segment that contains the position is dropped.</summary>
     public Segment? StartingAt(ListPlace position, long nowMs)
@@ -88,4 +87,18 @@ internal sealed class CountCache(CountCache.Subject subject)
         /// <summary>The runs whose counts can change although their cells don't, so that every scan must examine them.</summary>
         public List<DerivedRun> Volatile { get; } = [];
     }
+}
+
+/// <summary>The counts of one history file.</summary>
+internal sealed record FileTally(FileSnapshot Snapshot, OverviewTally Tally)
+{
+    /// <summary>The cluster on which the counts of dormant runs depend, or null for a file of finished workflows.</summary>
+    public DormantConcernFinder? Cluster { get; init; }
+
+    /// <summary>The time at which a dormant run starts to count differently, in Unix milliseconds.</summary>
+    public long UntilMs { get; init; } = long.MaxValue;
+
+    /// <summary>Returns true if the counts still apply. A file gets another array of live entries whenever one of them changes.</summary>
+    public bool IsValidFor(FileSnapshot file, DormantConcernFinder? current) => Snapshot.LiveEntries == file.LiveEntries
+        && (Cluster is null || (current!.NowMs < UntilMs && Cluster.SeesSameClusterAs(current)));
 }

@@ -140,21 +140,9 @@ internal sealed class LabelScan(
 
     protected override void Add(OverviewTally target, DerivedRun run, RunSummary summary)
     {
-        if (LabelTally.ValueOf(summary.Facts, query.Label) is not { } value) return;
+        if (LabelTally.ValueOf(summary.Facts, query.Label) is null) return;
         var state = lister.VisibleStateOf(run.Cells, summary);
-        if (state.IsTerminal())
-        {
-            target.Labels!.AddFinished(state, summary.FinishedMs, summary.Facts);
-            return;
-        }
-
-        var activity = lister.ActivityOf(run.Cells, summary).Activity;
-        target.Labels!.Add(new LabelGroup(state, activity, value)
-        {
-            IsPaused = summary.Facts!.IsPaused,
-            IsAtStartWithFlag = summary.Ended == 0 && LabelTally.ValueOf(summary.Facts, query.FlagLabel) is not null,
-            Running = activity == RunActivity.Running ? run.Cells.Id : default,
-            TimeMs = activity == RunActivity.Running ? run.Created.PhysicalMs : 0,
-        });
+        if (state.IsTerminal()) target.Labels!.AddFinished(state, summary.FinishedMs, summary.Facts);
+        else target.Labels!.AddOpen(run.Place, state, lister.ActivityOf(run.Cells, summary).Activity, summary.Facts, summary.Ended);
     }
 }

@@ -30,6 +30,19 @@ internal sealed class LabelTally(long nowMs, LabelQuery query)
         Add(new LabelGroup(state, RunActivity.None, "") { TimeMs = finishedMs / HourMs * HourMs });
     }
 
+    /// <summary>Counts an open workflow, if it has the label.</summary>
+    public void AddOpen(ListPlace position, WorkflowState state, RunActivity activity, RunFacts? facts, int finishedTasks)
+    {
+        if (ValueOf(facts, query.Label) is not { } value) return;
+        Add(new LabelGroup(state, activity, value)
+        {
+            IsPaused = facts!.IsPaused,
+            IsAtStartWithFlag = finishedTasks == 0 && ValueOf(facts, query.FlagLabel) is not null,
+            Running = activity == RunActivity.Running ? position.Id : default,
+            TimeMs = activity == RunActivity.Running ? position.Created.PhysicalMs : 0,
+        });
+    }
+
     public void Add(LabelGroup group, int count = 1)
     {
         if (_counts is null) return;

@@ -34,7 +34,7 @@ internal sealed class OverviewTally(long nowMs, LabelQuery? labels)
     /// <summary>Creates a tally for some of the workflows, which can be added to this one, and to those of later requests.</summary>
     public OverviewTally CreateEmpty() => new(nowMs, labels);
 
-    /// <summary>Adds a tally in which no task is ready, or one by label. It may have been created in an earlier slot.</summary>
+    /// <summary>Adds another tally of the same kind. It may have been created in an earlier slot.</summary>
     public void Add(OverviewTally other)
     {
         if (Labels is not null)
@@ -57,6 +57,7 @@ internal sealed class OverviewTally(long nowMs, LabelQuery? labels)
         for (var at = 0; at < RunBrief.ActivityCount; at++) _countByActivity[at] += other._countByActivity[at];
         for (var bit = 0; bit < ConcernBits; bit++) _countByConcern[bit] += other._countByConcern[bit];
         foreach (var (count, latest, endedMs) in other._failures.Values) AddFailure(latest, endedMs, count);
+        foreach (var (tool, (waiting, unserved)) in other._tools) AddWaiting(tool, waiting, unserved);
         foreach (var name in other._namespaces) AddNamespace(name);
     }
 
@@ -81,12 +82,7 @@ internal sealed class OverviewTally(long nowMs, LabelQuery? labels)
     /// <summary>Returns true if a workflow with these times was open at the end of some slot.</summary>
     public bool WasOpen(long createdMs, long finishedMs) => SlotOf(finishedMs) > Math.Max(0, SlotOf(createdMs));
 
-    public void AddWaiting(WaitingTasks tasks)
-    {
-        var (need, count, isServed, _) = tasks;
-        if (!_tools.TryGetValue(need.Tool, out var tool) && _tools.Count >= DistinctMax) return;
-        _tools[need.Tool] = (tool.Waiting + count, tool.Unserved + (isServed ? 0 : count));
-    }
+    public void AddWaiting(WaitingTasks tasks) => AddWaiting(tasks.Need.Tool, tasks.Count, tasks.IsServed ? 0 : tasks.Count);
 
     public void AddNamespace(string name)
     {
@@ -133,6 +129,12 @@ internal sealed class OverviewTally(long nowMs, LabelQuery? labels)
             _scheduledDeltas[begin]++;
             _scheduledDeltas[SlotOf(run.DelayEndMs)]--;
         }
+    }
+
+    private void AddWaiting(string tool, int waiting, int unserved)
+    {
+        if (!_tools.TryGetValue(tool, out var known) && _tools.Count >= DistinctMax) return;
+        _tools[tool] = (known.Waiting + waiting, known.Unserved + unserved);
     }
 
     private void AddFailure(RunFailure failure, long endedMs, int count = 1)

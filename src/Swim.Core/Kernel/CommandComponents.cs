@@ -17,6 +17,7 @@ internal sealed class CommandComponents
     private readonly TurnContext _turn;
     private readonly CellStore _store;
     private readonly RunTable _runs;
+    private readonly PlanningWorklist _plans;
     private readonly DurabilityWaitTable _durabilityWaits;
     private readonly ParkedCommandTable _parked;
     private readonly HistoryLister _lister;
@@ -28,7 +29,7 @@ internal sealed class CommandComponents
     public CommandComponents(ReplicaComponents components)
     {
         var (turn, store, writes, replicator) = (components.Turn, components.Store, components.Writes, components.Replicator);
-        (_turn, _store, _runs) = (turn, store, components.Runs);
+        (_turn, _store, _runs, _plans) = (turn, store, components.Runs, components.DuePlans);
         Relay = new CommandRelay(turn, store, new NotFoundPolicy(turn, replicator.RepairedPeers));
         _durabilityWaits = new DurabilityWaitTable(turn, store, replicator.Acks, replicator.Pusher);
         Quarantine = new CrashQuarantine(turn, store, writes);
@@ -61,7 +62,7 @@ internal sealed class CommandComponents
         Schedules = new ScheduleClock(turn, store, writes, components.PlannerRole, components.Planner.Waiting.Offers, Relay.SendInternal);
         ScheduleServer = new ScheduleServer(turn, store, writes, Schedules, _durabilityWaits, Relay, components.PlannerRole);
         Backups = new BackupServer(turn, store, replicator);
-        var archiveGate = new ArchiveLoadGate(turn, replicator.ArchiveLoader, keyHistory, KeyRenewer);
+        var archiveGate = new ArchiveLoadGate(turn, store, replicator.ArchiveLoader, keyHistory, KeyRenewer);
         KeyWaits = new KeyWaitTable(turn, store, components.Planner.Keys, replicator.InitialSync, OnKeyDecided);
         components.Planner.Holds.OnKeyCheckAdvanced = KeyWaits.MarkDue;
         HeldSkips = new HeldSkipResolver(turn, store, writes, JobKeys, replicator.ArchiveLoader, components.DuePlans);
@@ -86,7 +87,9 @@ internal sealed class CommandComponents
         var overviews = new OverviewCache(turn, store, _counts, memoryLister, offers, components.Agreement, HeldWork);
         Attention = new AttentionMonitor(turn, components.Runs, offers, components.Agreement, HeldWork);
         Scanner = new RunScanner(turn, store, components.Runs);
-        _lister = new HistoryLister(turn, store, memoryLister, overviews, Scanner, replicator.Jobs, replicator.ArchiveLoader);
+        _lister = new HistoryLister(
+            turn, store, memoryLister, overviews, Scanner, replicator.Jobs, replicator.ArchiveLoader,
+            () => new DormantConcernFinder(turn, offers, components.Agreement));
         _lists = new ListHandler(turn, store, replicator.Readiness, replicator.InitialSync, List);
         Server = new CommandServer(
             turn, store, replicator.Readiness, replicator.InitialSync, Quarantine, archiveGate, components.Demoted,
@@ -189,6 +192,13 @@ internal sealed class CommandComponents
                 Backups.CompletenessChecker.OnWritesResponse(from, response);
                 break;
         }
+    }
+
+    /// <summary>Explains a workflow. A dormant run is planned first, because only then does the planner know why its tasks wait.</summary>
+    public Reply Explain(ExplainCommand command)
+    {
+        if (!_turn.IsDiskFull && _store.Find(command.Bucket)?.IsLoadedDormant(command.Id.Place) == true) _plans.PlanNow(command.Id);
+        return Explainer.Serve(command);
     }
 
     /// <summary>Returns true while a command is waiting for the workflow.</summary>

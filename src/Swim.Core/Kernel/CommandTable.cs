@@ -103,7 +103,7 @@ internal static class CommandTable
             (command.FollowsChain ? api.Finder.RedirectAlongChain(command) : null) ?? api.Finder.ServeRead(command, JournalViews.StatusOf));
         Add(CommandType.ListSteps, ListStepsCommand.Form, static (api, _, command) => api.Finder.ServeRead(command, JournalViews.StepsOf));
         Add(CommandType.Find, FindCommand.Form, static (api, _, command) => api.Finder.FindByKey(command));
-        Add(CommandType.Explain, ExplainCommand.Form, static (api, _, command) => api.Explainer.Serve(command));
+        Add(CommandType.Explain, ExplainCommand.Form, static (api, _, command) => api.Explain(command));
         Add(CommandType.Cancel, CancelCommand.Form, static (api, caller, command) => api.Changes.Cancel(caller, command));
         Add(CommandType.CancelOverlap, CancelOverlapCommand.Form,
             static (api, caller, command) => api.Changes.CancelOverlap(caller, command));

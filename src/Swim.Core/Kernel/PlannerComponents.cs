@@ -64,7 +64,8 @@ internal sealed class PlannerComponents : IPlannerState
         var tasks = new TaskPlanner(turn, Waiting, Claims, Majority, granter, parker, losses, failures, Holds, outcomes, flow, _methods);
         _planner = new Planner(
             turn, store, Waiting, Claims, lowMemory, tasks, keyPlanner, JobKeys, flow, _methods, _winnerChanges, _continuations,
-            new SuccessConfirmer(writes, Holds), new FailureReporter(store, writes, replans, Holds));
+            new SuccessConfirmer(writes, Holds), new FailureReporter(store, writes, replans, Holds),
+            new DormantRunGate(store, loads, replans));
         var scanner = new OpenWorkflowScanner(turn, store, Waiting.Backlog, role, components.Runs);
         Worklist = new PlanningWorklist(store, _planner, Waiting, Claims, role, components.Runs, scanner);
 

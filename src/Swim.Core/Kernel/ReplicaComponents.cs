@@ -30,8 +30,11 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
         LostInputs = new LostInputRestorer(Turn, Store, Writes, MayWrite);
         MemberRemover = new ReplacedMemberRemover(Turn, Store, Writes);
         Commands = new CommandComponents(this);
+        var inspector = new IdleInspector(Turn, Store, Runs, PlannerRole, DuePlans, Planner.Waiting, Planner.Holds);
+        DormantRuns = new DormancyComponents(Turn, Store, Writes, Runs, Replicator, Agreement, PlannerRole, Planner.Waiting, inspector);
         History = new HistoryMaintenance(
-            Turn, Store, Replicator, Writes.Memory, new ArchivingPolicy(Turn, Store, Runs, Replicator.Acks, DuePlans));
+            Turn, Store, Replicator, Writes.Memory, new ArchivingPolicy(Turn, Store, Runs, Replicator.Acks, DuePlans, DormantRuns.Policy));
+        Commands.Attention.AddDormantRuns = DormantRuns.Counter.AddTo;
         Commands.Attention.CountArchivedFailedUndos = History.FailedUndos.Read;
         Inputs = new ReplicaInputs(this);
         Store.Resources.QuarantinedRoots.UnionWith(settings.Offenders);
@@ -79,6 +82,8 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
     public CommandComponents Commands { get; }
 
     public HistoryMaintenance History { get; }
+
+    public DormancyComponents DormantRuns { get; }
 
     public ReplicaInputs Inputs { get; }
 

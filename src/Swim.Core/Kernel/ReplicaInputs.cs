@@ -48,6 +48,8 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         // Discard the list of changed workflows. Recovered workflows are planned in steps later, once the node knows which buckets it
         // plans.
         _store.TakeChanged([]);
+        _store.History.WokenWorkflows.Clear();
+        components.DormantRuns.OnStart(now);
         SetTick(now, outbox);
         PublishClusterChanges(outbox);
     }
@@ -137,6 +139,7 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         if (timer == Tick) OnTick();
         else if (timer.Kind == GossipHandler.TimerKind) _replicator.OnGossipDue();
         else if (timer == Archiver.Timer) components.History.Archiver.OnTimer();
+        else if (timer == IdleMarker.Timer) components.DormantRuns.Marker.OnTimer();
         else if (timer == RunScanner.Timer) components.Commands.Scanner.OnTimer();
         End();
     }
@@ -179,6 +182,7 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         HasOpenTurn = false;
         _turn.IsTimerTurn = false;
         PublishClusterChanges(_turn.Outbox);
+        if (_store.History.WokenWorkflows.Count > 0) components.Planner.Waiting.WakeNextTurn();
         components.Planner.Waiting.EndTurn();
     }
 
@@ -241,6 +245,7 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         _store.Resources.Pages.ShrinkIfIdle(_turn.Now, _store.Buckets);
         _replicator.OnTickAfterPlanning(components.PlannerRole.HasCompleteReplica);
         components.History.OnTick();
+        components.DormantRuns.OnTick();
     }
 
     // Returns true if the message must wait for an archived workflow. A message that covers many workflows, such as a heartbeat, never
@@ -250,10 +255,15 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         // An attempt's outcome is urgent, because it exists only in memory, and may be a late success that needs a compensation.
         if (message is not (AttemptsRunning or AttemptsHeld or TermAsks))
             return _replicator.Arrivals.TryDefer(from, message, WorkflowsOf(message), isUrgent: message is AttemptEnded);
+        // The first request of a run that has woken would otherwise be lost. This copy queues behind the frame that it refers to.
+        if (message is TermAsks asks && asks.Asks.Where(IsForDormantRun).ToList() is [_, ..] dormant)
+            _replicator.Arrivals.TryDefer(from, asks with { Asks = dormant }, dormant.Select(static ask => ask.Run), isUrgent: false);
         var places = WorkflowsOf(message).Select(static id => id.Place).Where(_replicator.ArchiveLoader.MustLoad).ToList();
         if (places.Count > 0) _replicator.ArchiveLoader.TryLoad(places, 0, static _ => { });
         return false;
     }
+
+    private bool IsForDormantRun(TermAsk ask) => _store.Find(Buckets.BucketOf(ask.Run.Place))?.HasUnloadedDormantAt(ask.Run.Place) == true;
 
     // Replicated writes and commands aren't listed, because their handlers load archived workflows themselves.
     private static IEnumerable<WorkflowId> WorkflowsOf(PeerMessage message) => message switch

@@ -193,7 +193,13 @@ internal abstract class ReplicaView
     public IReadOnlyList<NodeId> OnOtherRings => Placement is null ? [] : Replicator.PeerRings.PeersWithOtherRing;
 
     /// <summary>The number of stored workflows that haven't finished.</summary>
-    public int RunningCount => Components.Runs.RunningCount;
+    public int RunningCount => Components.Runs.RunningCount + DormantCount;
+
+    /// <summary>The number of open top-level workflows that wait in history files.</summary>
+    public int DormantCount => Store.History.DormantCount;
+
+    /// <inheritdoc cref="DormantCounter.WokenCount"/>
+    public long WokenCount => Components.DormantRuns.Counter.WokenCount;
 
     /// <summary>This core's view of each bucket's owners. Null until the node has joined. Read it only on the node's state loop.</summary>
     public PlacementView? Placement => Components.Turn.Placement;
@@ -232,11 +238,8 @@ internal abstract class ReplicaView
     /// <summary>
     /// Describes the problems that need an operator although this node works, with their remedies. Null if there are none.
     /// </summary>
-    internal string? DegradedReason => (Replicator.MissingReplicas.Report, Components.Planner.Waiting.Unserved.Report) switch
-    {
-        ({ } copies, { } work) => $"{copies} {work}",
-        var (copies, work) => copies ?? work,
-    };
+    internal string? DegradedReason =>
+        Join(Join(Replicator.MissingReplicas.Report, Components.Planner.Waiting.Unserved.Report), Components.DormantRuns.DamageReport);
 
     /// <summary>Says why this node rejects new work for lack of capacity, with the remedy. Null if it accepts new work.</summary>
     /// <remarks>The host also asks before the node has joined, when there are no members to name.</remarks>
@@ -311,6 +314,8 @@ internal abstract class ReplicaView
 
     /// <summary>Returns the bucket with only the cells that are in memory, or null if it is empty.</summary>
     internal Bucket? FindInMemory(int bucket) => Store.Find(bucket);
+
+    private static string? Join(string? first, string? second) => first is null || second is null ? first ?? second : $"{first} {second}";
 
     private Bucket? BucketOf(WorkflowId workflow) => Store.Find(Buckets.BucketOf(workflow.Place)) is { } bucket
         ? bucket.MustLoad(workflow.Place) ? _withArchived(bucket) : bucket

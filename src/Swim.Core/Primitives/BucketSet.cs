@@ -42,6 +42,14 @@ internal sealed class BucketSet
         return set;
     }
 
+    /// <summary>Creates the set of the buckets that match a predicate.</summary>
+    public static BucketSet Where(Func<int, bool> predicate)
+    {
+        var set = new BucketSet();
+        foreach (var bucket in Enumerable.Range(0, Buckets.Count).Where(predicate)) set.Add(bucket);
+        return set;
+    }
+
     /// <summary>Returns an independent copy.</summary>
     public BucketSet Clone()
     {

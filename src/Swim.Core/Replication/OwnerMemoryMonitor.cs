@@ -71,6 +71,10 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
     /// <summary>This node's value of <see cref="MemoryReport.IsDiskShort"/>. The host sets it.</summary>
     public bool IsDiskShort { get => store.History.IsDiskNearlyFull; set => store.History.IsDiskNearlyFull = value; }
 
+    /// <summary>The pressure on the fullest of this node and the owners that report to it.</summary>
+    public MemoryPressure HighestPressure =>
+        _reportsByPeer.Values.Select(static other => other.Report.Pressure).Append(store.Resources.Pressure).Max();
+
     public OverdraftTracker Overdraft { get; } = new(store);
 
     /// <summary>The room that this node has for new work.</summary>

@@ -21,7 +21,7 @@ public sealed class FirstReleaseTests
     private static readonly string[] Later =
     [
         nameof(CellKind.NewCluster), nameof(CellKind.SagaVerdict), nameof(CellKind.Effect), nameof(CellKind.RollbackBegun),
-        nameof(CellKind.Submitter), nameof(CellKind.Canceller), nameof(CellKind.TokenRevoked),
+        nameof(CellKind.Submitter), nameof(CellKind.Canceller), nameof(CellKind.TokenRevoked), nameof(CellKind.Idle),
         nameof(CellKind.OutputTail), nameof(CellKind.Displaced), nameof(CellKind.LevelRaised), nameof(CellKind.Plan),
         nameof(CellKind.Trace), nameof(CellKind.TaskCheckpoint), nameof(CellKind.LogPage), "Stolen",
         "Lineage", "Event", "PhaseEntered", "ConditionFalse", "EventUsed", "Reopened", "Paused", "Intervention", "AttemptPassed",

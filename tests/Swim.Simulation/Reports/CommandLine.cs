@@ -87,7 +87,8 @@ internal sealed record CommandLine
             EverythingScenario.Scenario, MethodsScenario.Scenario, EntitiesScenario.Scenario, EntitiesScenario.Followed,
             MessagesScenario.Scenario,
         ];
-        return !HasNodes && sizedBySeed.Contains(Scenarios[0]) ? SeedHunt.NodesFor(seed) : Nodes;
+        var name = Scenarios[0].Name.Replace(SealedScenarios.DormantPrefix, "", StringComparison.Ordinal);
+        return !HasNodes && Array.Exists(sizedBySeed, scenario => scenario.Name == name) ? SeedHunt.NodesFor(seed) : Nodes;
     }
 
     /// <summary>Reads the arguments; null with a <paramref name="fault"/> that says what is wrong.</summary>

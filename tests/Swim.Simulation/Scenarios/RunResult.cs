@@ -112,6 +112,7 @@ internal sealed record RunResult
             metrics["packs_lost"] = cluster.UpNodes.Sum(static node => node.Replica!.History.PacksLost);
         }
 
+        if (plan.Sealing?.Dormancy is not null) metrics["woken"] = cluster.UpNodes.Sum(static node => node.Replica!.WokenCount);
         if (cluster.Deployment is not null) metrics["writers_most"] = cluster.UpNodes.Max(static node => node.Replica?.WritersMost) ?? 0;
         if (work is null) return metrics;
         metrics["submitted"] = work.Submissions.Count;

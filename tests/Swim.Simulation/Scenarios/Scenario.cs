@@ -84,5 +84,7 @@ internal sealed record Scenario(string Name, string Summary, Func<Prng, int, Sce
 
     /// <summary>The scenario of that name; null when there is none.</summary>
     public static Scenario? Find(string name) => All.FirstOrDefault(scenario => scenario.Name == name)
-        ?? (All.FirstOrDefault(scenario => SealedScenarios.Prefix + scenario.Name == name) is { } plain ? SealedScenarios.Of(plain) : null);
+        ?? (All.FirstOrDefault(scenario => SealedScenarios.Prefix + scenario.Name == name) is { } plain ? SealedScenarios.Of(plain) : null)
+        ?? All.Where(scenario => SealedScenarios.DormantPrefix + scenario.Name == name).Select(SealedScenarios.WithDormancy)
+            .FirstOrDefault();
 }

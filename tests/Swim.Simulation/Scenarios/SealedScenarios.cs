@@ -15,6 +15,9 @@ internal static class SealedScenarios
 {
     public const string Prefix = "sealed-";
 
+    /// <summary>With this prefix instead, runs also move to history files during waits of a fraction of a second.</summary>
+    public const string DormantPrefix = "dormant-";
+
     /// <summary>Those that the sweeps run.</summary>
     public static IReadOnlyList<Scenario> All { get; } =
     [
@@ -31,6 +34,13 @@ internal static class SealedScenarios
         };
     });
 
+    public static Scenario WithDormancy(Scenario plain) =>
+        new(DormantPrefix + plain.Name, $"{plain.Summary}; with dormant runs", (prng, nodes) =>
+        {
+            var plan = Of(plain).Plan(prng, nodes);
+            return plan with { Sealing = plan.Sealing! with { Dormancy = DrawDormancy(prng) } };
+        });
+
     public static SealingOptions DrawOptions(Prng prng) => new()
     {
         BeginBytes = 1 + prng.Next(10_000),
@@ -42,6 +52,12 @@ internal static class SealedScenarios
         StepBytes = prng.Chance(500) ? 200 + prng.Next(2_000) : 128 << 10,
         WaitingMax = prng.Chance(200) ? 3 : 1_024,
         Index = new IndexLimits(Bytes: prng.Next(400), PageEntries: 2 + prng.Next(4)),
+    };
+
+    private static DormancyOptions DrawDormancy(Prng prng) => new()
+    {
+        WakeLead = prng.Between(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(prng.Chance(700) ? 60 : 400)),
+        QuietAfterUse = prng.Chance(700) ? TimeSpan.Zero : prng.Between(TimeSpan.Zero, TimeSpan.FromSeconds(2)),
     };
 
     // One after the other, and with time to mend: what decays everywhere at once is gone.

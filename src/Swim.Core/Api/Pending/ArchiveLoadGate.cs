@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Replication;
+using Swim.Core.State;
 
 namespace Swim.Core.Api;
 
@@ -8,7 +9,7 @@ namespace Swim.Core.Api;
 /// workflow, the parent that a submitted continuation waits for, or the records of the latest calls with the command's job key. Archived
 /// data is addressed by its place, which is the placement hash that forms the first half of a workflow ID.
 /// </summary>
-internal sealed class ArchiveLoadGate(TurnContext turn, ArchiveLoader loads, KeyHistory keyHistory, KeyRenewer renewer)
+internal sealed class ArchiveLoadGate(TurnContext turn, CellStore store, ArchiveLoader loads, KeyHistory keyHistory, KeyRenewer renewer)
 {
     // Error: HISTORY_UNREADABLE (workflow state). The only copy of the workflow is in a damaged history file.
     // Remedy: [Repair or discard the file](docs/operations/troubleshooting.md#a-history-file-is-damaged).
@@ -44,7 +45,8 @@ internal sealed class ArchiveLoadGate(TurnContext turn, ArchiveLoader loads, Key
     public Refused? LoadAndServe(CommandOrigin caller, BucketCommand command, Func<Reply?> serve, int readsLeft = ReadsMax)
     {
         var bytes = command is SubmitCommand submit ? submit.Definition.Length + submit.Input.Length : 0;
-        var places = new[] { PlaceOf(command), ParentPlaceOf(command) }.OfType<ulong>().Concat(KeyPlacesOf(command));
+        var places = new[] { PlaceOf(command), ParentPlaceOf(command), DormantKeyOf(command) }.OfType<ulong>()
+            .Concat(KeyPlacesOf(command));
         var isUrgent = command is GetCommand { IsUrgent: true };
         if (loads.TryLoad(places, bytes, wasLoaded => caller.SendReply(turn, OnRead(wasLoaded)), isUrgent)) return null;
         return RejectAsBusy(command);
@@ -75,7 +77,22 @@ internal sealed class ArchiveLoadGate(TurnContext turn, ArchiveLoader loads, Key
 
     private bool MustLoad(ulong? place) => place is { } known && loads.MustLoad(known);
 
-    private bool IsWorkflowArchived(BucketCommand command) => MustLoad(PlaceOf(command)) || MustLoad(ParentPlaceOf(command));
+    private bool IsWorkflowArchived(BucketCommand command) =>
+        MustLoad(PlaceOf(command)) || MustLoad(ParentPlaceOf(command)) || DormantKeyOf(command) is not null;
+
+    // Returns the place of the command's key if a dormant run with that key must be loaded. The rules of keys need all open runs.
+    private ulong? DormantKeyOf(BucketCommand command)
+    {
+        if (!store.History.HasDormantFiles) return null;
+        var keyPlace = command switch
+        {
+            SubmitCommand { Options.IsReusable: true } submit => submit.KeyPlace,
+            KeyCommand key => key.Place,
+            WorkflowCommand { Id: var id } when store.Find(id)?.Root is { HasReusableKey: true } root => root.KeyPlace,
+            _ => (ulong?)null,
+        };
+        return keyPlace is { } place && store.Find(command.Bucket)?.HasUnloadedDormantAt(place) == true ? place : null;
+    }
 
     private bool IsKeyHistoryArchived(BucketCommand command)
     {

@@ -56,6 +56,9 @@ internal sealed record SealingOptions
     /// <summary>The maximum number of commands and messages that may wait for a read. The default is 1,024.</summary>
     internal int WaitingMax { get; init; } = 1_024;
 
+    /// <summary>When waiting runs move to history files too. Null, the default, keeps them in memory.</summary>
+    internal DormancyOptions? Dormancy { get; init; }
+
     /// <summary>The memory limits of the archive index. Null means a sixteenth of the node's memory, in pages of 4 KiB.</summary>
     internal IndexLimits? Index { get; init; }
 
@@ -66,6 +69,9 @@ internal sealed record SealingOptions
     /// Returns true if the operator has turned history files off, by setting a threshold that isn't reached before new work is rejected.
     /// </summary>
     internal bool AvoidsFiles(MemoryShares shares) => BeginBytes >= shares.RefusesAt;
+
+    /// <summary>Returns how long a workflow stays in memory after it has finished or begun to wait.</summary>
+    internal TimeSpan QuietAt(MemoryPressure pressure) => pressure >= MemoryPressure.Moderate ? Quiet / 10 : Quiet;
 
     internal long BatchBytesOf(MemoryShares shares) => Math.Min(BatchBytes, shares.ArchiveBatchMax);
 

@@ -78,6 +78,9 @@ internal sealed class JournalAgreement
             ? new Refused(RefusalReason.Unavailable, NoQuorum, reason) { RetryAfter = TimeSpan.FromSeconds(1) }
             : null;
 
+    /// <summary>Returns the buckets in which too few owners are up for a quorum.</summary>
+    public BucketSet BucketsWithoutQuorum() => BucketSet.Where(bucket => !_quorums.IsReachable(bucket));
+
     public void OnPlacement()
     {
         _catchUp.OnPlacement();

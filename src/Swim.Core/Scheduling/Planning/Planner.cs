@@ -39,7 +39,7 @@ namespace Swim.Core.Scheduling;
 internal sealed class Planner(
     TurnContext turn, CellStore store, ReadyTaskPipeline waiting, ClaimTracker claims, LowMemoryGate lowMemory, TaskPlanner tasks,
     KeyPlanner keys, JobKeyEnforcer jobKeys, ControlFlowPlanner flow, MethodPlanner methods, WinnerChangeHandler winnerChanges,
-    ContinuationPlanner continuations, SuccessConfirmer successes, FailureReporter failureReporter)
+    ContinuationPlanner continuations, SuccessConfirmer successes, FailureReporter failureReporter, DormantRunGate dormantRuns)
 {
     // Limits the tasks visited per turn. A visit can write a failure without using a slot, and the log record must stay small.
     private const int VisitsMax = 1_000;
@@ -47,6 +47,7 @@ internal sealed class Planner(
     /// <summary>Plans the tasks of a workflow that have changed (see <see cref="RunState.TakeTouched"/>).</summary>
     public void Plan(WorkflowId id)
     {
+        if (!dormantRuns.TryWakeFor(id)) return;
         jobKeys.OnChanged(id);
         continuations.OnChanged(id);
         if (store.Find(id) is not { } cells)
@@ -71,6 +72,14 @@ internal sealed class Planner(
         Advance(cells);
     }
 
+    /// <summary>Releases the memory for a workflow that is becoming dormant.</summary>
+    public void Forget(WorkflowId id)
+    {
+        methods.RemoveRun(id);
+        waiting.RemoveWorkflow(id);
+        waiting.Timers.RemoveAll(id);
+    }
+
     /// <summary>Plans the tasks whose timers are due, and claims queued tasks in order while there are credits.</summary>
     public void PlanWaitingTasks(Func<WorkflowId, bool> plans)
     {
@@ -92,7 +101,7 @@ internal sealed class Planner(
             if ((due ?? dequeued?.Task) is not { } next) return;
             store.CloseRecordIfLarge();
             if (store.Find(next.Workflow) is not { } cells) continue;
-            if (plans(next.Workflow) && cells.Run is { } run) Visit(cells, run, next, dequeued);
+            if (plans(next.Workflow) && dormantRuns.TryWakeFor(cells.Id) && cells.Run is { } run) Visit(cells, run, next, dequeued);
             else DerivedRun.Of(cells).TouchAll();
         }
 

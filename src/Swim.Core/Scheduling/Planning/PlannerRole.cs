@@ -40,6 +40,9 @@ internal sealed class PlannerRole(
     /// </summary>
     public bool LeadsBucket(int bucket) => turn.Placement.Plans(bucket) && HasCompleteReplica(bucket) && !takeover.IsInProgress(bucket);
 
+    /// <summary>Returns true if this node leads the bucket, and nothing holds back all of the bucket's workflows.</summary>
+    public bool StartsWorkIn(int bucket) => LeadsBucket(bucket) && !store.System.Pause.IsPaused && !readiness.AwaitsMissingPeer;
+
     /// <summary>
     /// Returns true if this node may commit the outcomes of the workflow's attempts. An executor whose ring differs reaches a suitable
     /// owner when it resends the outcome.

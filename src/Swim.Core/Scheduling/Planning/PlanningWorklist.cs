@@ -44,7 +44,7 @@ internal sealed class PlanningWorklist(
     {
         var step = scanner.IsStepDue ? scanner.TakeStep() : null;
         if (step is not null) Add(step);
-        while (_due.Count > 0)
+        for (AddWoken(); _due.Count > 0; AddWoken())
         {
             var next = _due.Min;
             _due.Remove(next);
@@ -65,9 +65,23 @@ internal sealed class PlanningWorklist(
         if (role.Plans(workflow)) planner.Plan(workflow);
     }
 
+    /// <inheritdoc cref="Planner.Forget"/>
+    public void Forget(WorkflowId workflow) => planner.Forget(workflow);
+
     /// <summary>Drops the derived state of finished workflows early if memory is low.</summary>
     public void TrimIfMemoryIsLow()
     {
         if (store.Resources.IsMemoryFull) table.TrimFinished();
+    }
+
+    // If this node can't plan a woken workflow yet, the scan that follows a change of its role finds the workflow.
+    private void AddWoken()
+    {
+        while (store.History.WokenWorkflows.TryDequeue(out var id))
+        {
+            if (!role.Plans(id) || store.Find(id) is not { } cells || !(cells.IsOpen || IdleInspector.NeedsReview(cells, table))) continue;
+            DerivedRun.Of(cells).TouchAll();
+            _due.Put(id);
+        }
     }
 }

@@ -52,7 +52,7 @@ internal sealed class ArchiveExpirer(
     // A bucket can stay crowded because of newer work, so its kept workflows are loaded less and less often.
     private BucketSet TakeCrowdedBuckets()
     {
-        var crowded = BucketsWhere(number => store.Find(number) is { } bucket && collector.Reissuer.IsNeededIn(bucket));
+        var crowded = BucketSet.Where(number => store.Find(number) is { } bucket && collector.Reissuer.IsNeededIn(bucket));
         var delay = Math.Min((2 * _reissueDelay.Ticks) + collector.RoundTime.Ticks, turn.Settings.Forgetting.Grace.Ticks);
         _reissueDelay = new TimeSpan(crowded.IsEmpty ? 0 : delay);
         _nextReissueTicks = turn.Now.After(_reissueDelay);
@@ -102,16 +102,9 @@ internal sealed class ArchiveExpirer(
     {
         if (_localBuckets?.Placement == turn.Placement) return _localBuckets;
 
-        var planned = BucketsWhere(turn.Placement.Plans);
-        var owned = BucketsWhere(bucket => turn.Placement.Map.IsHomeOwner(bucket, turn.Self));
+        var planned = BucketSet.Where(turn.Placement.Plans);
+        var owned = BucketSet.Where(bucket => turn.Placement.Map.IsHomeOwner(bucket, turn.Self));
         return _localBuckets = new LocalBuckets(turn.Placement, planned, owned);
-    }
-
-    private static BucketSet BucketsWhere(Func<int, bool> predicate)
-    {
-        var set = new BucketSet();
-        foreach (var bucket in Enumerable.Range(0, Buckets.Count).Where(predicate)) set.Add(bucket);
-        return set;
     }
 
     /// <summary>

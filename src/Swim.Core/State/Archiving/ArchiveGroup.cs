@@ -7,6 +7,11 @@ namespace Swim.Core.State;
 /// </summary>
 internal sealed class ArchiveGroup(Bucket bucket, ulong lowestPlace)
 {
+    public Bucket Bucket => bucket;
+
+    /// <summary>The valid mark of an open run that is about to become dormant, or null if the workflows have finished.</summary>
+    public IdleMark? Mark { get; set; }
+
     public GroupSnapshot Snapshot => new(bucket, lowestPlace, Version, Workflows.Count + Tombstones.Count);
 
     /// <summary>The group's workflows, sorted by ID.</summary>

@@ -76,6 +76,7 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
         // Among expiring workflows, a kept failure would be rewritten once in every retention period.
         Kept,
         Expiring,
+        Dormant,
     }
 
     /// <summary>Identifies the round in progress, or is null if there is none.</summary>
@@ -106,8 +107,7 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
     // A restart needs memory for everything that was archived since the last checkpoint, and a checkpoint with a large index takes a while.
     private bool WaitsForCheckpoint => store.History.IsCheckpointInProgress && store.History.FreedBytes >= Shares.ReplayMax;
 
-    // How long a workflow stays in memory after it has finished.
-    private TimeSpan QuietPeriod => store.Resources.Pressure >= MemoryPressure.Moderate ? _options.Quiet / 10 : _options.Quiet;
+    private TimeSpan QuietPeriod => _options.QuietAt(store.Resources.Pressure);
 
     /// <summary>
     /// Starts a round if one may be worthwhile, and publishes the archiver's status. Called periodically, and after each step of a round.
@@ -210,7 +210,7 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
                 candidateBytes += archiveGroup.MemoryBytes;
             }
 
-            if (IsMemoryLow) finishedBytes += ArchivableGroupsOf(bucket).Values.Sum(static archiveGroup => archiveGroup.MemoryBytes);
+            if (IsMemoryLow) finishedBytes += BytesAboutToLeave(bucket);
             var count = bucket.WorkflowCount + bucket.Tombstones.Count + 1;
             inspected += count;
             if (SpendStepBudget((long)count * InspectionCost)) yield return Step.Continue;
@@ -229,6 +229,10 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
         IdleFor(IdleTimeMin + (inspected * IdleTimePerInspection), wasUnproductive: finishedBytes == 0 || finishedBytes < minBytes);
     }
 
+    private long BytesAboutToLeave(Bucket bucket) => Math.Max(
+        ArchivableGroupsOf(bucket).Values.Sum(static archiveGroup => archiveGroup.MemoryBytes),
+        policy.BytesAboutToLeave(bucket, QuietPeriod));
+
     private static void Append(List<List<GroupSnapshot>> byBucket, GroupSnapshot snapshot)
     {
         if (byBucket is [.., var last] && last[0].Bucket == snapshot.Bucket) last.Add(snapshot);
@@ -237,6 +241,7 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
 
     private static Lifetime LifetimeOf(ArchiveGroup archiveGroup) => archiveGroup switch
     {
+        { Mark: not null } => Lifetime.Dormant,
         { Workflows: [], Tombstones: [var only] } when CancellationRecord.IsStoredIn(only) => Lifetime.KeyRecord,
         { Tombstones: [] } when archiveGroup.Workflows.TrueForAll(static cells => cells.Lineage is not null || IsKept(cells)) =>
             Lifetime.Kept,
@@ -275,7 +280,7 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
             if (SpendStepBudget(freed / MemoryPerEncodedByte)) yield return Step.Continue;
         }
 
-        file.IsBeingIndexed = false;
+        store.History.OnIndexed(file);
         IdleFor(TimeSpan.Zero, wasUnproductive: false);
     }
 
@@ -288,6 +293,7 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
         {
             if (!IsUnchanged(snapshot, groups)) continue;
             var address = new ArchiveAddress(bucket.Number, file, firstOrdinal + index);
+            policy.OnLeaving(groups[snapshot.LowestPlace]);
             bucket.MoveToArchive(address, groups[snapshot.LowestPlace].Cells, snapshot.Version);
         }
 

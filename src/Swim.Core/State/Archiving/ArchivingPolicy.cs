@@ -7,9 +7,10 @@ namespace Swim.Core.State;
 
 /// <summary>
 /// Decides which workflows and tombstones can move from memory to a history file. A workflow can be archived once it has finished, isn't in
-/// use, and has no work left for its planner. See docs/internals/history.md.
+/// use, and has no work left for its planner. <see cref="DormancyPolicy"/> adds the runs that only wait. See docs/internals/history.md.
 /// </summary>
-internal sealed class ArchivingPolicy(TurnContext turn, CellStore store, RunTable runs, ReplicationAcks acks, PlanningWorklist duePlans)
+internal sealed class ArchivingPolicy(
+    TurnContext turn, CellStore store, RunTable runs, ReplicationAcks acks, PlanningWorklist duePlans, DormancyPolicy dormancy)
 {
     /// <summary>
     /// Returns a bucket's archivable groups that finished at least <paramref name="quietPeriod"/> ago, keyed by their lowest placement
@@ -18,13 +19,20 @@ internal sealed class ArchivingPolicy(TurnContext turn, CellStore store, RunTabl
     public Dictionary<ulong, ArchiveGroup> ArchivableGroupsOf(Bucket bucket, TimeSpan quietPeriod, Predicate<WorkflowId> isInUse)
     {
         var finishedByMs = turn.Now.WallMs - (long)quietPeriod.TotalMilliseconds;
-        var needsPlanning = false;
+        var (needsPlanning, hasMarkedRuns) = (false, false);
         var groups = ArchiveGroup.Of(bucket, CanArchive, CanArchiveTombstone);
+        if (hasMarkedRuns) DormancyPolicy.KeepValidMarks(groups, dormancy.MayLeave);
         if (needsPlanning) duePlans.AddBucket(bucket.Number);
         return groups;
 
         bool CanArchive(WorkflowCells cells)
         {
+            if (dormancy.Options is not null && DormancyPolicy.IsInMarkedTree(cells, bucket))
+            {
+                hasMarkedRuns = true;
+                return !isInUse(cells.Id) && IsGapFree(cells, bucket);
+            }
+
             if (!IsArchivable(cells, bucket, FinishedInFuture(cells) ? long.MaxValue : finishedByMs) || isInUse(cells.Id)
                 || !IsGapFree(cells, bucket))
                 return false;
@@ -36,8 +44,7 @@ internal sealed class ArchivingPolicy(TurnContext turn, CellStore store, RunTabl
             if (EarlierUseChildren.IsFromEarlierUse(turn, cells)) return false;
 
             // The workflow needs no planner if it has no work left, or if no merge has changed an outcome that the planner must examine.
-            if (!runs.MayHaveWork(DerivedRun.Of(cells)) || (!DerivedRun.Of(cells).NeedsReview && !WinnerChangeHandler.IsDue(cells)))
-                return true;
+            if (!IdleInspector.NeedsReview(cells, runs)) return true;
 
             // A failure's report can wait for a quorum check, and this node may be the planner by then.
             if (cells.HasFailureHandler && FailureReports.IsPending(cells, cells.Run!) && !turn.Plans(cells)) return false;
@@ -52,6 +59,15 @@ internal sealed class ArchivingPolicy(TurnContext turn, CellStore store, RunTabl
         bool CanArchiveTombstone(Cell tombstone) => tombstone.Timestamp.PhysicalMs <= finishedByMs && !isInUse(tombstone.Key.Workflow)
             && IsGapFree(tombstone.Dot, bucket) && !CancellationRecord.StaysInMemory(tombstone)
             && !ScheduleClock.IsSchedule(tombstone.Key.Workflow);
+    }
+
+    /// <inheritdoc cref="DormancyPolicy.BytesAboutToLeave"/>
+    public long BytesAboutToLeave(Bucket bucket, TimeSpan quietPeriod) => dormancy.BytesAboutToLeave(bucket, quietPeriod);
+
+    /// <summary>Releases the planner's memory for a group that is about to be evicted.</summary>
+    public void OnLeaving(ArchiveGroup archiveGroup)
+    {
+        if (archiveGroup.Mark is not null) archiveGroup.Workflows.ForEach(cells => duePlans.Forget(cells.Id));
     }
 
     /// <summary>

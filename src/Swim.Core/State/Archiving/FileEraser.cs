@@ -63,6 +63,7 @@ internal sealed class FileEraser(
 
         // A file that is being written may have a workflow that has been deleted since.
         for (var round = archiver.CurrentRound; round is not null && round == archiver.CurrentRound;) yield return Compacting;
+        for (var copy = compactor.CurrentCopy; copy is not null && copy == compactor.CurrentCopy;) yield return Compacting;
         var obsolete = store.History.All.Where(static file => !file.IsBeingIndexed && file.LiveCount != file.Table?.EntryCount).ToList();
         foreach (var file in obsolete.Where(static file => !file.IsDead)) compactor.Expedite(file);
         while (!obsolete.TrueForAll(static file => file.IsDead)) yield return Compacting;

@@ -60,7 +60,7 @@ internal sealed record FindExpiredJob(
             select row;
         var kept =
             from kind in Enum.GetValues<SectionKind>()
-            where kind != SectionKind.Tombstones && !Crowded.IsEmpty
+            where kind is not (SectionKind.Tombstones or SectionKind.Open) && !Crowded.IsEmpty
             from row in new RowReader(disk, Snapshot, kind).ReadRows(Crowded)
             where row.RetentionMs is HistoryRow.KeptByDefault or HistoryRow.Forever
             select row;

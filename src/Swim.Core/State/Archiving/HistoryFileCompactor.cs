@@ -5,9 +5,11 @@ namespace Swim.Core.State;
 
 /// <summary>
 /// Compacts history files that are damaged or contain obsolete archive entries. History files are immutable, so it unarchives a file's live
-/// entries a few at a time. The archiver then writes them to a new file, and the old file can be deleted.
+/// entries a few at a time. The archiver then writes them to a new file, and the old file can be deleted. An intact file of dormant runs
+/// is copied instead.
 /// </summary>
-internal sealed class HistoryFileCompactor(TurnContext turn, CellStore store, OwnerMemoryMonitor memory, ArchiveLoader loader)
+internal sealed class HistoryFileCompactor(
+    TurnContext turn, CellStore store, OwnerMemoryMonitor memory, ArchiveLoader loader, DormantFileCopier copier)
 {
     private const int BucketsPerTick = 256;
     private const int EntriesPerBatch = 1_024;
@@ -28,12 +30,27 @@ internal sealed class HistoryFileCompactor(TurnContext turn, CellStore store, Ow
     private long? _nextCheckTicks;
     private bool _isBusy;
 
+    // True if `_currentFile` has been given to the copier.
+    private bool _isCopied;
+
+    /// <inheritdoc cref="DormantFileCopier.CurrentCopy"/>
+    public object? CurrentCopy => copier.CurrentCopy;
+
     /// <summary>Chooses a file if none is being compacted, and unarchives its next batch of entries.</summary>
     public void OnTick()
     {
-        if (_isBusy || store.History.IsArchivingBehind || store.Resources.IsMemoryFull) return;
+        copier.OnTick();
+        if (_isBusy || CurrentCopy is not null || store.History.IsArchivingBehind || store.Resources.IsMemoryFull) return;
         if (_currentFile is null) ChooseFile();
         if (_currentFile is null) return;
+        if (_currentFile is { IsDormant: true, IsDamaged: false })
+        {
+            if (_isCopied) FinishFile();
+            else copier.Start(_currentFile);
+            _isCopied = _currentFile is not null;
+            return;
+        }
+
         for (var end = Math.Min(_nextBucket + BucketsPerTick, Buckets.Count); _nextBucket < end
             && _pendingEntries.Count < EntriesPerBatch; _nextBucket++)
         {
@@ -97,7 +114,7 @@ internal sealed class HistoryFileCompactor(TurnContext turn, CellStore store, Ow
     {
         Untrack(_currentFile!);
         if (!_currentFile!.IsDead) _incompleteFiles.Add(_currentFile.Number);
-        (_currentFile, _nextCheckTicks) = (null, 0);
+        (_currentFile, _nextCheckTicks, _isCopied) = (null, 0, false);
     }
 
     private void Untrack(HistoryFile file)

@@ -1,4 +1,5 @@
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.State;
 
@@ -39,11 +40,16 @@ internal sealed class HistoryFileContent(int expectedRows = 0)
 
     public BucketSet Buckets { get; } = new();
 
+    /// <summary>The tickets, of which there is one for each entry if the entries are dormant runs, and none otherwise.</summary>
+    public TicketWriter Tickets { get; } = new();
+
     public int EntryCount { get; private set; }
 
     /// <summary>Adds a group of workflows as the next entry, and returns the entry's approximate size.</summary>
     public long Add(ArchiveGroup archiveGroup)
     {
+        if (archiveGroup.Mark is { } mark) return AddDormant(archiveGroup, mark);
+
         // Most groups are one small workflow, whose cells this path decodes only once.
         if (archiveGroup is { Workflows: [{ MemoryBytes: < SmallWorkflowBytes } only], Tombstones: [] })
         {
@@ -64,6 +70,25 @@ internal sealed class HistoryFileContent(int expectedRows = 0)
     {
         foreach (var row in rows) AddRow(row);
         return AddEntry(rows[0].Bucket, cells);
+    }
+
+    // The rows describe the run as of the time of its mark, so that every owner writes the same ones.
+    private long AddDormant(ArchiveGroup tree, IdleMark mark)
+    {
+        var root = tree.Workflows[0].Root!;
+        var markedMs = root.Find(CellKind.Idle, default)!.Timestamp.PhysicalMs;
+        foreach (var cells in tree.Workflows)
+        {
+            var activity = TreeActivity.Of(cells, markedMs);
+            var waiting = DerivedRun.Of(cells).IsOpen ? WaitDetails.Of(cells, activity, mark, markedMs) : null;
+            var row = HistoryRow.Of(cells, EntryCount, cells.All.Max(static cell => cell.Timestamp.PhysicalMs), waiting);
+            AddRow(waiting is null ? row : row with { Dormant = new DormantActivity(activity.Due, mark.WakeMs, waiting.Kind.IsHeld) });
+            if (cells != root) continue;
+            var (createdMs, bytes) = (root.Created.PhysicalMs, (int)tree.MemoryBytes);
+            Tickets.Add(new WakeTicket(mark.WakeMs, createdMs, root.Bucket, EntryCount, Kind: 0, mark.KeyHash, bytes), waiting!.Kind);
+        }
+
+        return AddEntry(root.Bucket, tree.Cells);
     }
 
     private void AddRow(HistoryRow row)

@@ -24,7 +24,7 @@ internal sealed class HistoryMaintenance
         (_store, _replicator) = (store, replicator);
         Archiver = new Archiver(turn, store, policy, jobs, loader);
         _expirer = new ArchiveExpirer(turn, store, replicator.Collector, jobs, loader);
-        _compactor = new HistoryFileCompactor(turn, store, memory, loader);
+        _compactor = new HistoryFileCompactor(turn, store, memory, loader, new DormantFileCopier(store, jobs, loader.Options));
         _scrubber = new HistoryFileScrubber(turn, store, jobs, loader.Options);
         _remover = new HistoryFileRemover(turn, store, memory, jobs, loader.Options);
         _repairer = new HistoryFileRepairer(turn, store, replicator, jobs);

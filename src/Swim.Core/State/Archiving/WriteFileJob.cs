@@ -20,10 +20,14 @@ internal sealed record WriteFileJob(int FileNumber, HistoryFileContent Content) 
         var order = Enumerable.Range(0, Content.Rows.Count).ToArray();
         Array.Sort(Content.Rows.Select(static row => row.ListPosition).ToArray(), order);
         var sections = Enum.GetValues<SectionKind>().Select(kind => AddSection(rowBlocks, entryBlocks.Count, RowsOf(kind, order))).ToList();
+        var tickets = Content.Tickets.Count == 0 ? null : AddTickets(rowBlocks, entryBlocks.Count);
         var sizes = entryBlocks.Select(static block => block.StoredBytes).Concat(rowBlocks.Select(static block => block.LongLength));
         var end = 0L;
         var table = new HistoryTable(
-            Content.EntryCount, sizes.Select(size => end += size).ToArray(), [.. Content.FirstOrdinals], Content.Buckets, sections);
+            Content.EntryCount, sizes.Select(size => end += size).ToArray(), [.. Content.FirstOrdinals], Content.Buckets, sections)
+        {
+            Tickets = tickets,
+        };
         try
         {
             return HistoryFormat.Write(disk.Disk, FileNumber, table, entryBlocks, rowBlocks);
@@ -35,11 +39,18 @@ internal sealed record WriteFileJob(int FileNumber, HistoryFileContent Content) 
         }
     }
 
+    private TicketSection AddTickets(List<byte[]> rowBlocks, int entryBlockCount)
+    {
+        Invariant.Holds(Content.Tickets.Count == Content.EntryCount, "a file does not mix dormant runs with finished workflows");
+        var lastWriteMs = Content.Rows.Max(static row => row.LastWriteMs);
+        return Content.Tickets.WriteTo(rowBlocks, entryBlockCount + rowBlocks.Count, FileNumber, lastWriteMs);
+    }
+
     private IEnumerable<HistoryRow> RowsOf(SectionKind kind, int[] order) =>
         order.Select(index => Content.Rows[index]).Where(row => row.Section == kind);
 
     // Appends a section's blocks: the list of kinds (distinct combinations of namespace, name and state), the label filter, and the rows.
-    // An empty section has no blocks, and expiry times that never come.
+    // An empty section has no blocks.
     private RowSection AddSection(List<byte[]> rowBlocks, int entryBlockCount, IEnumerable<HistoryRow> rows)
     {
         var (blocks, newestByBlock, buffer) = (new List<byte[]>(), new List<HlcTimestamp>(), new ArrayBufferWriter<byte>());
@@ -62,7 +73,7 @@ internal sealed record WriteFileJob(int FileNumber, HistoryFileContent Content) 
             else firstExpiryMs = Math.Min(firstExpiryMs, row.LastWriteMs + row.RetentionMs);
         }
 
-        if (kinds.Count == 0) return new RowSection(0, [], default, 0, long.MaxValue, long.MaxValue);
+        if (kinds.Count == 0) return RowSection.Empty;
         if (buffer.WrittenCount > 0) CloseBlock();
         var firstBlock = entryBlockCount + rowBlocks.Count;
         var kindList = CellPayloads.Write((ref writer) => writer.WriteList(kinds.Keys.ToList(), RowCodec.WriteKind));

@@ -34,6 +34,9 @@ internal static class LateSuccessorRemover
         }
     }
 
+    /// <summary>Returns the placement hashes of the keys whose dormant runs must be awake before <see cref="Remove"/> is called.</summary>
+    public static List<ulong> KeysIn(Bucket bucket) => [.. bucket.Workflows.Where(IsWaiting).Select(static run => run.KeyPlace)];
+
     private static bool IsWaiting(WorkflowCells run) => run is { IsSuccessor: true, AwaitsParent: true };
 
     // Returns the run from which the chain resumes. Normally that is the last run that has started, or the successor that it has already

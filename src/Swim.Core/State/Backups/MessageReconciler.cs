@@ -54,6 +54,7 @@ internal sealed class MessageReconciler(CellStore store, long begunMs)
 
     private MessageRisk? RiskOf(WorkflowId sender, ulong step, WorkflowId recipient)
     {
+        store.ArchiveRecovery.WakeAt(store.Find(Buckets.BucketOf(sender.Place)), sender.Place);
         if (IsMissing(recipient)) return MessageRisk.Lost;
         if (IsMissing(sender)) return MessageRisk.Repeated;
 
@@ -63,7 +64,7 @@ internal sealed class MessageReconciler(CellStore store, long begunMs)
             : null;
     }
 
-    // A workflow that is archived or deleted has finished, and doesn't count as missing.
+    // A workflow that is archived or deleted doesn't count as missing.
     private bool IsMissing(WorkflowId id) => store.Find(Buckets.BucketOf(id.Place)) is not { } bucket
         || (bucket.Find(id)?.Submission is null && bucket.Tombstones.Find(id) is null && !bucket.MustLoad(id.Place));
 }

@@ -23,14 +23,16 @@ internal sealed class OfflineArchiver(CellStore store, IDisk disk, long batchByt
             if (bucket.IsLoaded(entry)) bucket.Unload(entry);
         }
 
+        store.History.WokenWorkflows.Clear();
         _changedBuckets.Add(bucket.Number);
         if (store.Resources.Memory.Bytes - _baselineBytes >= batchBytes) ArchiveNow();
     }
 
-    /// <summary>Writes a history file with all finished workflows of the changed buckets.</summary>
+    /// <summary>Writes history files with all finished workflows and all idle runs of the changed buckets.</summary>
     public void ArchiveNow()
     {
-        WriteHistoryFile();
+        WriteHistoryFile(FinishedIn);
+        WriteHistoryFile(DormantIn);
         _changedBuckets.Clear();
         _baselineBytes = store.Resources.Memory.Bytes;
     }
@@ -38,12 +40,19 @@ internal sealed class OfflineArchiver(CellStore store, IDisk disk, long batchByt
     public static IEnumerable<ArchiveGroup> FinishedIn(Bucket bucket) => ArchiveGroup.Of(bucket, cells => CanArchive(cells, bucket),
         static cell => !CancellationRecord.StaysInMemory(cell) && !ScheduleVersions.IsSchedule(cell.Key.Workflow)).Values;
 
-    private void WriteHistoryFile()
+    private static IEnumerable<ArchiveGroup> DormantIn(Bucket bucket)
+    {
+        var groups = ArchiveGroup.Of(bucket, cells => DormancyPolicy.IsInMarkedTree(cells, bucket), static _ => false);
+        DormancyPolicy.KeepValidMarks(groups, static (_, _) => true);
+        return groups.Values;
+    }
+
+    private void WriteHistoryFile(Func<Bucket, IEnumerable<ArchiveGroup>> groupsIn)
     {
         var (content, entries) = (new HistoryFileContent(), new List<(Bucket Bucket, ArchiveGroup Group)>());
         foreach (var bucket in _changedBuckets.Select(number => store.Find(number)!))
         {
-            foreach (var archiveGroup in FinishedIn(bucket))
+            foreach (var archiveGroup in groupsIn(bucket))
             {
                 store.Budget.Reset();
                 content.Add(archiveGroup);

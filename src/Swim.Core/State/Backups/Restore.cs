@@ -65,7 +65,7 @@ internal sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
             // `current` is the bucket whose unarchived pages are being read, so it is complete when another bucket begins. If the stream
             // can't seek, the pages are unsorted and `current` stays null. The loop after this one covers those buckets, and the last
             // bucket.
-            if (current is not null && current.Number != cells.Frame.Bucket) LateSuccessorRemover.Remove(current, messages.OnRunRemoved);
+            if (current is not null && current.Number != cells.Frame.Bucket) RemoveLateSuccessors(current, messages);
             var bucket = Merge(cells);
             messages.Collect(cells.Frame.Cells);
             if (!cells.IsArchived && file.CanSeek) current = bucket;
@@ -74,7 +74,7 @@ internal sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
             if (_store.Resources.Memory.Bytes > MemoryBytesMax) throw TooLargeException();
         }
 
-        foreach (var bucket in _store.WorkflowBuckets) LateSuccessorRemover.Remove(bucket, messages.OnRunRemoved);
+        foreach (var bucket in _store.WorkflowBuckets) RemoveLateSuccessors(bucket, messages);
 
         // If the node would start so full that it rejects new work, archive what has finished, and then apply the hard limit.
         var restored = CountWithin(new MemoryShares(memoryBytes).RefusesAt);
@@ -97,6 +97,12 @@ internal sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
     {
         if (!cells.IsOpen) DerivedRun.Of(cells).Trim();
         else if (IdleJob.CanBeIdle(cells, cells.Run!)) DerivedRun.Of(cells).TrimToIdleJob(static job => job);
+    }
+
+    private void RemoveLateSuccessors(Bucket bucket, MessageReconciler messages)
+    {
+        foreach (var keyPlace in LateSuccessorRemover.KeysIn(bucket)) _store.ArchiveRecovery.WakeAt(bucket, keyPlace);
+        LateSuccessorRemover.Remove(bucket, messages.OnRunRemoved);
     }
 
     // As in a log replay, a cell can arrive twice, or after its workflow has been archived.
@@ -188,7 +194,7 @@ internal sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
             if (_store.Resources.Memory.Bytes > bytesMax) return null;
         }
 
-        return new Restored(workflows, open, schedules);
+        return new Restored(workflows, open + _store.History.DormantCount, schedules);
     }
 
     private BackupException TooLargeException() =>

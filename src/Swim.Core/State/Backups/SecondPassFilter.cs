@@ -10,10 +10,11 @@ namespace Swim.Core.State;
 internal static class SecondPassFilter
 {
     /// <summary>
-    /// Returns true if a history file may contain such cells. Its finish times suffice, because a workflow finishes after its submission
-    /// and its signals.
+    /// Returns true if a history file may contain such cells. For finished workflows, the finish times suffice, because a workflow
+    /// finishes after its submission and its signals.
     /// </summary>
     public static bool MayBeIn(HistoryFile file, long sinceMs) => file.Table is not { } table
+        || table.Tickets?.LastWriteMs >= sinceMs
         || table.Sections[(int)SectionKind.Succeeded].LastFinishedMs >= sinceMs
         || table.Sections[(int)SectionKind.Unsuccessful].LastFinishedMs >= sinceMs;
 

@@ -23,7 +23,7 @@ internal sealed partial class Bucket
 {
     // The loaded entries, under each of their placement hashes. Both collections are null while no entry is loaded.
     private Dictionary<ulong, LoadedEntry>? _loadedByPlace;
-    private HashSet<ArchiveAddress>? _loadedAddresses;
+    private Dictionary<ArchiveAddress, LoadedEntry>? _loadedByAddress;
 
     // True while `Load` merges an entry's cells. Those merges aren't changes, so they must not unarchive anything or raise the version.
     private bool _isLoading;
@@ -47,10 +47,11 @@ internal sealed partial class Bucket
         _loadedByPlace is null ? CellsAndTombstones : CellsAndTombstones.Where(cell => !IsLoaded(cell.Key.Workflow.Place));
 
     /// <summary>
-    /// Returns true if an archive entry must be loaded before the bucket can tell which workflows have this placement hash.
+    /// Returns true if an archive entry must be loaded before the bucket can tell which workflows have this placement hash, and which
+    /// open workflows have it as the hash of their key.
     /// </summary>
-    internal bool MustLoad(ulong place) =>
-        Archive is not null && Archive.MayHave(place) && !HasInMemoryAt(place) && !Archive.EntriesAt(place).All(IsLoaded);
+    internal bool MustLoad(ulong place) => Archive is not null && Archive.MayHave(place)
+        && (HasInMemoryAt(place) ? HasUnloadedDormantAt(place) : !Archive.EntriesAt(place).All(IsLoaded));
 
     /// <summary>
     /// Returns true if an entry that may have this placement hash isn't loaded. That can be so although the place is in memory: when a key
@@ -60,7 +61,7 @@ internal sealed partial class Bucket
 
     internal bool IsLoaded(ulong place) => _loadedByPlace?.ContainsKey(place) == true;
 
-    internal bool IsLoaded(ArchiveAddress address) => _loadedAddresses?.Contains(address) == true;
+    internal bool IsLoaded(ArchiveAddress address) => _loadedByAddress?.ContainsKey(address) == true;
 
     /// <summary>Returns true until the entry is unarchived or unloaded.</summary>
     internal bool IsLoaded(LoadedEntry entry) => _loadedByPlace?.GetValueOrDefault(entry.Outline.Places[0]) == entry;
@@ -109,6 +110,7 @@ internal sealed partial class Bucket
         {
             Archive!.Remove(entry.Address, outline);
             MergeOverlapping(entry.Cells);
+            ReportIfWoken(entry.Address, outline);
             Version++;
             return;
         }
@@ -117,7 +119,7 @@ internal sealed partial class Bucket
         foreach (var cell in entry.Cells) Merge(cell);
         _isLoading = false;
         var loaded = new LoadedEntry(entry.Address, outline) { MemoryBytes = Resources.Memory.Bytes - bytesBefore };
-        (_loadedAddresses ??= []).Add(entry.Address);
+        (_loadedByAddress ??= [])[entry.Address] = loaded;
         _loadedByPlace ??= [];
         foreach (var place in outline.Places) _loadedByPlace[place] = loaded;
         Resources.History.LoadedEntries.Enqueue(loaded);
@@ -139,6 +141,7 @@ internal sealed partial class Bucket
         UntrackLoaded(entry);
         Archive!.Remove(entry.Address, entry.Outline);
         foreach (var workflow in entry.Outline.Places.SelectMany(WorkflowsAt)) WorkflowOpened?.Invoke(workflow);
+        ReportIfWoken(entry.Address, entry.Outline);
     }
 
     /// <summary>Unarchives the loaded entries whose addresses match the predicate.</summary>
@@ -211,8 +214,8 @@ internal sealed partial class Bucket
     private void UntrackLoaded(LoadedEntry entry)
     {
         foreach (var place in entry.Outline.Places) _loadedByPlace!.Remove(place);
-        _loadedAddresses!.Remove(entry.Address);
-        if (_loadedAddresses.Count == 0) (_loadedByPlace, _loadedAddresses) = (null, null);
+        _loadedByAddress!.Remove(entry.Address);
+        if (_loadedByAddress.Count == 0) (_loadedByPlace, _loadedByAddress) = (null, null);
     }
 
     private void AddToIndex(ArchiveAddress address, ArchiveOutline outline, long version)

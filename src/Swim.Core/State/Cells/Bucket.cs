@@ -321,6 +321,7 @@ internal sealed partial class Bucket
         if (!Tombstones.TryAdd(tombstone, _isLoading ? Archive!.Version : Version + 1)) return false;
         if (_isLoading) return true;
         Unarchive(tombstone.Key.Workflow.Place);
+        if (CancellationRecord.CancelledKeyOf(tombstone) is { } keyPlace) TryWakeAt(keyPlace);
         Version++;
         RemoveWorkflow(tombstone.Key.Workflow);
         if (Assertions.Enabled) Assertions.Check(Find(tombstone.Key.Workflow) is null, "a tombstone replaces all cells of its workflow");

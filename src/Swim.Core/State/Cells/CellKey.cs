@@ -197,6 +197,9 @@ internal enum CellKind : byte
     /// </summary>
     UnconfirmedCall = 0x2F,
 
+    /// <summary>A register of a top-level workflow with its planner's <see cref="IdleMark"/>. A workflow has at most one.</summary>
+    Idle = 0x3D,
+
     /// <summary>The status of a task, which merges in the order of <see cref="TaskStatus"/>. The subkey is the task.</summary>
     Status = 0x41,
 

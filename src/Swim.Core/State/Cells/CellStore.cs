@@ -635,7 +635,8 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
         if (removesData) Resources.Removals.OnRemoved();
         if (_purgesOldSchedules && ScheduleVersions.IsVersion(cell)) PurgeOldScheduleVersions(bucket.Find(cell.Key.Workflow)!);
         Budget.Spend(cell.Payload.Length + TurnBudget.ItemCost);
-        if (bucket.Number != Swim.Core.Primitives.Buckets.System) _changedWorkflows.Add(cell.Key.Workflow);
+        if (bucket.Number != Swim.Core.Primitives.Buckets.System && cell.Key.Kind != CellKind.Idle)
+            _changedWorkflows.Add(cell.Key.Workflow);
         return true;
     }
 }

@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.State;
 
@@ -18,6 +19,13 @@ internal sealed partial class WorkflowCells
 
     /// <summary>True if several workflows can use this workflow's key over time. That includes every successor.</summary>
     internal bool HasReusableKey => _extras?.ReusableKey is not null;
+
+    /// <summary>False if the workflow has no key, or a random one that no workflow with another placement hash can have.</summary>
+    internal bool MayShareKey =>
+        HasReusableKey || IsKeyGuarded || (PeekSubmission()?.Key is { Length: > 0 } key && !GeneratedKeyFormat.Matches(key));
+
+    /// <summary>True if the workflow is in its bucket's index of continuations with a key.</summary>
+    internal bool HasContinuationKey => _extras is { ContinuationKey: not 0 };
 
     /// <summary>
     /// True if this is a successor: a new run that an earlier run of a workflow method has started in order to continue with an empty
@@ -118,8 +126,7 @@ internal sealed partial class WorkflowCells
         if (options.After is not null && submission.Key.Length > 0 && _extras.ContinuationKey == 0) CacheContinuationKey(submission);
         if (_extras.ReusableKey is not null) return;
 
-        // A successor shares the key of the first run that it descends from.
-        _extras.ReusableKey = options.IsReusable ? WorkflowId.PlaceOf(submission.Namespace, submission.Key) : options.FirstRun?.Place;
+        _extras.ReusableKey = submission.ReusableKeyPlace;
         if (HasReusableKey) ChargeMemory(MemoryAccount.PerKeyEntry);
     }
 

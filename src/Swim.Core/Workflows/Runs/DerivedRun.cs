@@ -51,6 +51,9 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
     /// </summary>
     public bool IsPlanned => _idleJob is not null && _isReviewed && _state?.IsTouched != true;
 
+    /// <summary>True if this node has written or confirmed the run's idle mark, and nothing in its tree has changed since.</summary>
+    public bool IsMarkedIdle { get; set; }
+
     /// <summary>The indexes and counts of the <c>RunTable</c> that currently include this run.</summary>
     public RunIndexFlags IndexFlags { get; set; }
 
@@ -143,7 +146,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
     /// <summary>Records that the planner has examined the workflow in its current state.</summary>
     public void MarkReviewed()
     {
-        _isReviewed = true;
+        (_isReviewed, IsMarkedIdle) = (true, false);
         _table?.MarkDirty(this);
     }
 
@@ -229,6 +232,10 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
     /// <inheritdoc/>
     public void OnCellChanged(in CellKey key)
     {
+        InvalidateIdleMark();
+
+        // The mark only repeats what follows from the other cells.
+        if (key.Kind == CellKind.Idle) return;
         _state?.OnCell(key);
         UpdateChargedMemory();
         if (_idleJob is not null) cells.ChargeMemory(-_idleJob.HeldBytes);
@@ -251,6 +258,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
     public void OnRemoved(long freedBytes)
     {
         IsRemoved = true;
+        InvalidateIdleMark();
         _table?.Remove(this, freedBytes);
     }
 
@@ -264,6 +272,12 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
         if (_summary?.Outcome.IsTerminal() != true) return;
         _summary = null;
         _table?.MarkDirty(this);
+    }
+
+    private void InvalidateIdleMark()
+    {
+        IsMarkedIdle = false;
+        if (cells.Lineage is { } lineage && cells.OwningBucket?.Find(lineage.Root)?.Observer is DerivedRun root) root.IsMarkedIdle = false;
     }
 
     private void DropStates()

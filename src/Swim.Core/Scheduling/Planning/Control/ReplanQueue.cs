@@ -34,6 +34,9 @@ internal sealed class ReplanQueue(DeadlineQueue deadlines, TimeSpan sleepMax)
 
     public static bool IsWholeWorkflow(TaskRef due) => due.Task < 0;
 
+    /// <summary>Returns true for a timer of the whole workflow whose time follows from the cells.</summary>
+    public static bool IsDeadline(int task) => task is TimeoutIndex or MethodTimerIndex or ExpiryTimerIndex;
+
     public static bool IsTimeout(TaskRef due) => due.Task == TimeoutIndex;
 
     public static bool IsForMethod(TaskRef due) => due.Task is MethodTimerIndex or MessageTimerIndex or ExpiryTimerIndex;
@@ -54,8 +57,12 @@ internal sealed class ReplanQueue(DeadlineQueue deadlines, TimeSpan sleepMax)
     /// Plans the workflow or task after a delay, which is capped at <c>sleepMax</c>. By default, this sets the workflow's timeout timer. A
     /// critical timer doesn't wait behind a burst of other timers.
     /// </summary>
-    public void AddAfter(long delayMs, WorkflowId workflow, int task = TimeoutIndex, bool isCritical = false) =>
-        deadlines.Add(new TaskRef(workflow, task), TimeSpan.FromMilliseconds(Math.Min(delayMs, sleepMax.TotalMilliseconds)), isCritical);
+    public void AddAfter(long delayMs, WorkflowId workflow, int task = TimeoutIndex, bool isCritical = false)
+    {
+        var sleepMs = Math.Min(delayMs, sleepMax.TotalMilliseconds);
+        var laterSeconds = (int)Math.Min((delayMs - sleepMs) / TimeSpan.MillisecondsPerSecond, int.MaxValue);
+        deadlines.Add(new TaskRef(workflow, task), TimeSpan.FromMilliseconds(sleepMs), isCritical, laterSeconds);
+    }
 
     /// <summary>
     /// Cancels one timer. By default, that is the workflow's timeout timer, and not the timer of <c>AddNow</c> or <c>AddDelayed</c>.

@@ -42,6 +42,10 @@ internal sealed class HeldDecisions(TurnContext turn, CellStore store, QuorumChe
     public IEnumerable<HeldDecision> PendingOf(WorkflowId workflow) =>
         _byWorkflow.TryGetValue(workflow, out var held) ? held.Values.Where(IsPending) : [];
 
+    /// <summary>Returns true if the check of any decision about the workflow hasn't passed.</summary>
+    public bool IsWaiting(WorkflowId workflow) =>
+        _byWorkflow.TryGetValue(workflow, out var held) && held.Values.Any(static decision => !decision.HasPassed);
+
     public bool IsPendingFor(AttemptId attempt) => PendingOf(attempt.Workflow).Any(decision => decision.Subject.Task == attempt.Task);
 
     /// <summary>Returns true if this kind of decision needs a check in the bucket.</summary>

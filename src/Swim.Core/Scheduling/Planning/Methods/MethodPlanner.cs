@@ -110,6 +110,7 @@ internal sealed class MethodPlanner(
         var action = run[task.Index].IsTerminal() ? NextAction.None : ChooseAction(root, method, status);
         if (action is NextAction.AdvanceSteps or NextAction.None && _expiry.Advance(root, status)) action = NextAction.DiscardExpired;
         if (action == NextAction.AdvanceSteps) action = AdvanceSteps(root, method, status);
+        method.IsAsleep = action == NextAction.Sleep;
         if (action == NextAction.RunAttempt) return true;
         Perform(action, root, method, status);
 

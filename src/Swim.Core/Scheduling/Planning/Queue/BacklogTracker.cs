@@ -52,6 +52,9 @@ internal sealed class BacklogTracker(TurnContext turn, CellStore store)
     /// <summary>True while a scan for workflows that this node no longer plans is in progress.</summary>
     public bool IsBehind => _scanResumeAt is not null;
 
+    /// <summary>Returns the number of tasks that one workflow adds to <see cref="Count"/>.</summary>
+    public int CountOf(WorkflowId workflow) => _counts.Find(new WorkflowCounts(workflow))?.Tasks ?? 0;
+
     /// <summary>Returns true for an open workflow that this node has planned.</summary>
     public bool Has(WorkflowId workflow) => _counts.Find(new WorkflowCounts(workflow)) is not null;
 

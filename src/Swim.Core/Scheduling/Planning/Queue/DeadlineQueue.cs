@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.State;
@@ -43,24 +44,33 @@ internal sealed class DeadlineQueue(TurnContext turn)
 
     /// <summary>
     /// Sets or replaces a task's deadline. A deadline that is due immediately or belongs to a critical task is urgent, and doesn't wait
-    /// behind a burst of other timers.
+    /// behind a burst of other timers. If the delay was capped, the real deadline is <paramref name="laterSeconds"/> after it.
     /// </summary>
-    public void Add(TaskRef task, TimeSpan delay, bool isCritical = false)
+    public void Add(TaskRef task, TimeSpan delay, bool isCritical = false, int laterSeconds = 0)
     {
         Remove(task);
         if (delay <= TimeSpan.Zero)
             _immediateCount = (turn.Now.Ticks, _immediateCount.Ticks == turn.Now.Ticks ? _immediateCount.Count + 1 : 1);
         var deadline = new ByTime(turn.Now.After(delay) + SkippedTicks(), task);
-        _byTask.Put(new ByTask(deadline.Ticks, task));
+        _byTask.Put(new ByTask(task.Workflow, task.Task, deadline.Ticks, laterSeconds));
         (isCritical || (delay <= TimeSpan.Zero && !IsInBurst) ? _urgent : _normal).Put(deadline);
         if (Assertions.Enabled) Assertions.Check(_byTask.Count == _normal.Count + _urgent.Count, "each task has exactly one deadline");
     }
 
     public void Remove(TaskRef task)
     {
-        if (_byTask.Remove(new ByTask(0, task)) is not { Ticks: var ticks }) return;
+        if (_byTask.Remove(new ByTask(task.Workflow, task.Task)) is not { Ticks: var ticks }) return;
         if (_urgent.Remove(new ByTime(ticks, task)) is null) _normal.Remove(new ByTime(ticks, task));
     }
+
+    /// <summary>Returns a workflow's timers, with the time until their real deadlines.</summary>
+    public List<(int Task, TimeSpan Remaining)> Of(WorkflowId workflow) =>
+    [
+        .. _byTask.From(new ByTask(workflow, int.MinValue)).TakeWhile(timer => timer.Workflow == workflow).Select(timer => (
+            timer.Task, new TimeSpan(timer.Ticks - SkippedTicks() - turn.Now.Ticks) + TimeSpan.FromSeconds(timer.LaterSeconds))),
+    ];
+
+    public void RemoveAll(WorkflowId workflow) => Of(workflow).ForEach(timer => Remove(new TaskRef(workflow, timer.Task)));
 
     /// <summary>Removes and returns the first task whose deadline has passed, or returns null if there is none.</summary>
     public TaskRef? TakeDue(bool isUrgentOnly = false)
@@ -86,8 +96,10 @@ internal sealed class DeadlineQueue(TurnContext turn)
         public int CompareTo(ByTime other) => Ticks != other.Ticks ? Ticks.CompareTo(other.Ticks) : Compare(Task, other.Task);
     }
 
-    private readonly record struct ByTask(long Ticks, TaskRef Task) : IComparable<ByTask>
+    // With a nested `TaskRef`, padding would make each entry 8 bytes larger.
+    [StructLayout(LayoutKind.Auto)]
+    private readonly record struct ByTask(WorkflowId Workflow, int Task, long Ticks = 0, int LaterSeconds = 0) : IComparable<ByTask>
     {
-        public int CompareTo(ByTask other) => Compare(Task, other.Task);
+        public int CompareTo(ByTask other) => Compare(new TaskRef(Workflow, Task), new TaskRef(other.Workflow, other.Task));
     }
 }

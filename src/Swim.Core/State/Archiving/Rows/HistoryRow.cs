@@ -16,13 +16,13 @@ namespace Swim.Core.State;
 /// The sort position in lists, which is the submission time and the ID. A tombstone uses its own timestamp.
 /// </param>
 /// <param name="EntryOrdinal">The ordinal of the archive entry that holds the cells.</param>
-/// <param name="FinishedMs">When the workflow finished.</param>
+/// <param name="FinishedMs">When the workflow finished, or 0 if it is open.</param>
 /// <param name="LastWriteMs">
 /// The latest timestamp of the workflow's cells. For a tombstone, it is the start of the grace period after which the tombstone is dropped.
 /// </param>
 /// <param name="RetentionMs">
 /// The workflow's own retention period, or <see cref="NoRetention"/> if the node's setting applies. A workflow with a <c>Kept</c> cell has
-/// <see cref="KeptByDefault"/> or <see cref="Forever"/>. One with a failed compensation has <see cref="Forever"/> too.
+/// <see cref="KeptByDefault"/> or <see cref="Forever"/>. An open one, or one with a failed compensation, has the latter too.
 /// </param>
 /// <param name="Details">The serialized <see cref="RowDetails"/>. The value is empty for a tombstone.</param>
 internal readonly record struct HistoryRow(
@@ -39,12 +39,16 @@ internal readonly record struct HistoryRow(
 
     public int Bucket => Buckets.BucketOf(ListPosition.Id.Place);
 
+    /// <summary>What an open workflow is doing, or null for any other row.</summary>
+    public DormantActivity? Dormant { get; init; }
+
     public SectionKind Section => Details.IsEmpty ? SectionKind.Tombstones
+        : !Kind.State.IsTerminal() ? SectionKind.Open
         : Kind.State == WorkflowState.Succeeded ? SectionKind.Succeeded
         : SectionKind.Unsuccessful;
 
-    /// <summary>Creates the row of a finished workflow.</summary>
-    public static HistoryRow Of(WorkflowCells cells, int entryOrdinal, long lastWriteMs)
+    /// <summary>Creates the row of a workflow. <paramref name="waiting"/> is null unless the workflow is open.</summary>
+    public static HistoryRow Of(WorkflowCells cells, int entryOrdinal, long lastWriteMs, WaitDetails? waiting = null)
     {
         var run = DerivedRun.Of(cells);
         var summary = run.Summary!;
@@ -59,10 +63,12 @@ internal readonly record struct HistoryRow(
             DelayMs = Math.Max(0, summary.DelayEndMs - cells.Created.PhysicalMs),
             Values = SearchCandidate.Of(position, cells, summary).ValuesBeyond(brief?.Input ?? ""),
             MarksFingerprint = cells.OwningBucket!.Resources.Marks?.Current.Fingerprint ?? 0,
+            Waiting = waiting,
         };
         return new HistoryRow(
             new RunKind(summary.Namespace, summary.Name, summary.Outcome, cells.Lineage is not null),
-            position, entryOrdinal, summary.FinishedMs, lastWriteMs, RetentionOf(cells), CellPayloads.Write(details.Write));
+            position, entryOrdinal, waiting is null ? summary.FinishedMs : 0, lastWriteMs, waiting is null ? RetentionOf(cells) : Forever,
+            CellPayloads.Write(details.Write));
     }
 
     public static HistoryRow Of(Cell tombstone, int entryOrdinal) => new(
@@ -145,7 +151,11 @@ internal sealed record RowDetails(int Tasks, int FinishedTasks, int FailedTasks,
         .Then(
             static row => row.MarksFingerprint != 0,
             static (ref to, row) => to.Write(row.MarksFingerprint),
-            static (ref from, row) => row with { MarksFingerprint = from.ReadUInt64() });
+            static (ref from, row) => row with { MarksFingerprint = from.ReadUInt64() })
+        .Then(
+            static row => row.Waiting is not null,
+            static (ref to, row) => to.WriteOptional(row.Waiting, WaitDetails.Write),
+            static (ref from, row) => row with { Waiting = from.ReadOptional(WaitDetails.Read) });
 
     /// <summary>
     /// The distinct errors of the workflow's tasks, children and effects. A successful workflow has only those of its effects.
@@ -169,6 +179,9 @@ internal sealed record RowDetails(int Tasks, int FinishedTasks, int FailedTasks,
 
     /// <summary>The <see cref="DeclaredMarks.Fingerprint"/> of the marks with which the row's text was masked.</summary>
     public ulong MarksFingerprint { get; init; }
+
+    /// <summary>What an open workflow waits for, or null if the workflow has finished.</summary>
+    public WaitDetails? Waiting { get; init; }
 
     public static RowDetails Read(ref MessagePackReader reader) => Form.Read(ref reader);
 

@@ -2,6 +2,7 @@ using MessagePack;
 using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.State;
 
@@ -40,6 +41,11 @@ internal static class RowCodec
         writer.Write(row.LastWriteMs - row.FinishedMs);
         writer.Write(row.RetentionMs);
         writer.Write(row.Details.Span);
+        if (row.Dormant is not { } dormant) return;
+        writer.Write((byte)dormant.Before.Activity);
+        writer.Write(dormant.Before.DueMs);
+        writer.Write(dormant.WakeMs);
+        writer.Write(dormant.IsHeld);
     }
 
     public static void ReadBlock(byte[] block, IReadOnlyList<RunKind> kinds, List<HistoryRow> rows)
@@ -52,8 +58,12 @@ internal static class RowCodec
             var entryOrdinal = reader.ReadInt32();
             var finishedMs = position.Created.PhysicalMs + reader.ReadInt64();
             var lastWriteMs = finishedMs + reader.ReadInt64();
-            rows.Add(new HistoryRow(
-                kind, position, entryOrdinal, finishedMs, lastWriteMs, reader.ReadInt64(), reader.ReadBytes()!.Value.First));
+            var row = new HistoryRow(
+                kind, position, entryOrdinal, finishedMs, lastWriteMs, reader.ReadInt64(), reader.ReadBytes()!.Value.First);
+            rows.Add(row.Section == SectionKind.Open ? row with { Dormant = ReadActivity(ref reader) } : row);
         }
     }
+
+    private static DormantActivity ReadActivity(ref MessagePackReader reader) =>
+        new(new DueActivity((RunActivity)reader.ReadByte(), reader.ReadInt64()), reader.ReadInt64(), reader.ReadBoolean());
 }

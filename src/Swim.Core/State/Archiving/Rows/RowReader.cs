@@ -1,6 +1,7 @@
 using MessagePack;
 using Swim.Core.Api;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.State;
 
@@ -33,6 +34,9 @@ internal sealed class RowReader(HistoryDisk disk, FileSnapshot snapshot, Section
         RowCodec.ReadBlock(disk.ReadBlock(File, Section.FirstBlock + 2), Kinds, rows);
         return rows[0].ReadDetails().Values is not null;
     }
+
+    /// <inheritdoc cref="TicketReader.Kinds"/>
+    public IReadOnlyList<WaitKind> ReadWaitKinds() => new TicketReader(disk, snapshot).Kinds;
 
     /// <summary>Returns false if certainly no row has all of these labels.</summary>
     public bool MayHaveLabels(IReadOnlyList<string> labels)

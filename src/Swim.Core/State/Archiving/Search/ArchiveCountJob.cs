@@ -15,19 +15,22 @@ internal sealed record ArchiveCountJob(
 {
     public override HistoryLane Lane => HistoryLane.Searches;
 
+    /// <inheritdoc cref="ArchiveSearchJob.Cluster"/>
+    public DormantConcernFinder? Cluster { get; init; }
+
     private string Namespace => Command.Namespace;
 
     protected override ArchiveCountResult Execute(HistoryDisk disk)
     {
-        var (rows, masker, tallies) = (0L, new ArchivedRowMasker(disk, Marks), new List<(FileSnapshot, OverviewTally)>());
+        var (rows, masker, tallies) = (0L, new ArchivedRowMasker(disk, Marks), new List<FileTally>());
         foreach (var file in Files)
         {
             if (rows > ArchiveSearchJob.RowsMax) return new ArchiveCountResult(null, tallies);
             var tally = Total.CreateEmpty();
-            if (Count(disk, file, masker, tally) is { } read)
+            if (Count(disk, file, masker, tally) is var (read, untilMs))
             {
                 rows += read;
-                tallies.Add((file, tally));
+                tallies.Add(new FileTally(file, tally) { Cluster = file.File.IsDormant ? Cluster : null, UntilMs = untilMs });
             }
             // An unreadable file is skipped, because an incomplete overview is more useful than none. Counts by label must be exact.
             else if (Command.Labels is not null)
@@ -39,16 +42,24 @@ internal sealed record ArchiveCountJob(
         return new ArchiveCountResult(rows, tallies);
     }
 
-    // Returns the number of rows read, or null if the file is unreadable.
-    private int? Count(HistoryDisk disk, FileSnapshot file, ArchivedRowMasker masker, OverviewTally tally)
+    // Returns the number of rows read and the value of `FileTally.UntilMs`, or null if the file is unreadable.
+    private (int Rows, long UntilMs)? Count(HistoryDisk disk, FileSnapshot file, ArchivedRowMasker masker, OverviewTally tally)
     {
-        if (!file.File.Table!.Buckets.Overlaps(ServedBuckets)) return 0;
+        if (!file.File.Table!.Buckets.Overlaps(ServedBuckets)) return (0, long.MaxValue);
         var (failures, successes) = (new RowReader(disk, file, SectionKind.Unsuccessful), new RowReader(disk, file, SectionKind.Succeeded));
         try
         {
-            return tally.Labels is { } labels
+            if (file.File.IsDormant)
+            {
+                return tally.Labels is null
+                    ? CountDormant(new TicketReader(disk, file), tally)
+                    : CountDormantByLabel(new RowReader(disk, file, SectionKind.Open), tally.Labels);
+            }
+
+            var rows = tally.Labels is { } labels
                 ? CountByLabel(failures, labels) + CountByLabel(successes, labels)
                 : Count(failures, masker, tally, isFailureSection: true) + Count(successes, masker, tally, isFailureSection: false);
+            return (rows, long.MaxValue);
         }
         catch (UnreadableHistoryException)
         {
@@ -61,6 +72,37 @@ internal sealed record ArchiveCountJob(
         if (reader.IsEmpty || !reader.MayHaveLabels([Command.Labels!.Label])) return 0;
         foreach (var row in TopLevelRows(reader)) tally.AddFinished(row.Kind.State, row.FinishedMs, row.ReadDetails().Facts);
         return reader.RowsRead;
+    }
+
+    private (int Rows, long UntilMs) CountDormantByLabel(RowReader reader, LabelTally tally)
+    {
+        var (nowMs, untilMs) = (Cluster!.NowMs, long.MaxValue);
+        foreach (var row in reader.MayHaveLabels([Command.Labels!.Label]) ? TopLevelRows(reader) : [])
+        {
+            var (details, dormant) = (row.ReadDetails(), row.Dormant!);
+            tally.AddOpen(row.ListPosition, row.Kind.State, dormant.At(nowMs).Activity, details.Facts, details.FinishedTasks);
+            if (dormant.WakeMs > nowMs) untilMs = Math.Min(untilMs, dormant.WakeMs);
+        }
+
+        return (reader.RowsRead, untilMs);
+    }
+
+    // Reading a ticket takes about a tenth of the time of a row.
+    private (int Rows, long UntilMs) CountDormant(TicketReader reader, OverviewTally tally)
+    {
+        var (nowMs, untilMs) = (Cluster!.NowMs, long.MaxValue);
+        var open = new RunSummary(Namespace, "", WorkflowState.Running, WorkflowState.Running, 0, 0, 0, 0);
+        Action<WaitingTasks> onWaiting = tally.AddWaiting;
+        foreach (var other in reader.Kinds.Where(kind => kind.Namespace != Namespace)) tally.AddNamespace(other.Namespace);
+        foreach (var ticket in reader.Read(ServedBuckets).Where(ticket => reader.Kinds[ticket.Kind].Namespace == Namespace))
+        {
+            var kind = reader.Kinds[ticket.Kind];
+            var activity = ticket.WakeMs > nowMs ? kind.Activity : kind.IsHeld ? RunActivity.Waiting : RunActivity.Queued;
+            tally.Add(ticket.CreatedMs, open, null, Cluster.Of(kind, ticket.WakeMs, ticket.Bucket, onWaiting), activity);
+            untilMs = Math.Min(untilMs, DormantConcernFinder.NextChangeMs(ticket.WakeMs, nowMs));
+        }
+
+        return (reader.TicketsRead / 10, untilMs);
     }
 
     private IEnumerable<HistoryRow> TopLevelRows(RowReader reader) =>
@@ -102,4 +144,4 @@ internal sealed record ArchiveCountJob(
 }
 
 /// <summary>The number of rows that were read, or null if the job gave up, and the tallies of the files that it has counted.</summary>
-internal sealed record ArchiveCountResult(long? Rows, IReadOnlyList<(FileSnapshot File, OverviewTally Tally)> Tallies);
+internal sealed record ArchiveCountResult(long? Rows, IReadOnlyList<FileTally> Tallies);

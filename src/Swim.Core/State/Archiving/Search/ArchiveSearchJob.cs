@@ -7,7 +7,7 @@ namespace Swim.Core.State;
 
 /// <summary>
 /// A background I/O job that finds one page of archived workflows for a list, plus one more workflow to show whether further pages exist.
-/// Each history file has a section of summary rows for successful workflows, and another for the rest. The job reads the sections newest
+/// Each history file has sections of summary rows for successful, unsuccessful and open workflows. The job reads the sections newest
 /// first, and skips those whose times, buckets, kinds (namespace, name and state) or labels rule out a match.
 /// </summary>
 internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBuckets, IReadOnlyList<FileSnapshot> Files, DeclaredMarks Marks)
@@ -17,6 +17,9 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
     public const int RowsMax = 6_000_000;
 
     public override HistoryLane Lane => HistoryLane.Searches;
+
+    /// <summary>The time and the cluster on which the rows of dormant runs depend. It is null if no file has such rows.</summary>
+    public DormantConcernFinder? Cluster { get; init; }
 
     /// <summary>Matches the list's text, if it has one.</summary>
     public TextMatcher? Text { get; init; }
@@ -32,25 +35,9 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
         ? HlcTimestamp.From(untilMs, 0)
         : List.After.Created;
 
-    /// <summary>
-    /// Returns the kinds of sections that can contain a match. There are none if the list asks only for unfinished workflows.
-    /// </summary>
-    public static SectionKind[] SectionsFor(ListCommand list)
-    {
-        var concerns = list.Focus?.Concerns ?? Concerns.None;
-
-        // Only unfinished workflows can be paused, active or due, or have a concern other than a failure.
-        if (list.Search?.OnlyPaused == true || list.Activities != 0 || list.Due.IsSet) return [];
-        if ((concerns & ~(Concerns.Failed | Concerns.RollbackFailed)) != 0) return [];
-        var needsFailure = concerns != Concerns.None || list.Focus?.Matches(null) == false
-            || (list.Search is { Error.Length: > 0 } search && !search.IsForStrayEffects());
-        var states = Enum.GetValues<WorkflowState>().Where(state => state.IsTerminal() && list.Matches(state));
-        return
-        [
-            .. states.Where(state => state != WorkflowState.Succeeded || !needsFailure)
-                .Select(static state => state == WorkflowState.Succeeded ? SectionKind.Succeeded : SectionKind.Unsuccessful).Distinct(),
-        ];
-    }
+    /// <summary>Returns the kinds of sections that can contain a match.</summary>
+    public static SectionKind[] SectionsFor(ListCommand list) =>
+        MayListDormant(list) ? [.. FinishedSectionsFor(list), SectionKind.Open] : FinishedSectionsFor(list);
 
     /// <summary>
     /// Returns the position that a search reaches by reading about this many blocks of rows, or null if it then reaches the end. The tables
@@ -68,7 +55,7 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
     public ArchiveSearchResult Search(HistoryDisk disk)
     {
         var readers = ReadersOf(disk).OrderByDescending(static reader => reader.Section.NewestByBlock[0]);
-        var (matches, damagedFiles, rows) = (new SortedList<ListPlace, WorkflowSummary>(), new List<HistoryFile>(), 0L);
+        var (matches, damagedFiles, rows) = (new ArchivedPage(List), new List<HistoryFile>(), 0L);
         var masker = new ArchivedRowMasker(disk, Marks);
         foreach (var reader in readers.TakeWhile(reader => !IsPastPage(new ListPlace(reader.Section.NewestByBlock[0], default), matches)))
         {
@@ -77,7 +64,7 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
             rows += reader.RowsRead;
         }
 
-        return new ArchiveSearchResult([.. matches.Values], damagedFiles);
+        return new ArchiveSearchResult(matches.ToList(), damagedFiles);
     }
 
     /// <summary>
@@ -120,6 +107,28 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
 
     protected override ArchiveSearchResult Execute(HistoryDisk disk) => Search(disk);
 
+    private static bool MayListDormant(ListCommand list) =>
+        !list.Finished.IsSet && list.Activities != 1 << (int)RunActivity.Running
+        && (list.Focus is not { } focus || (focus.Matches(null) && (focus.Concerns & (Concerns.Failed | Concerns.Blocked)) == 0))
+        && Enum.GetValues<WorkflowState>().Any(state => !state.IsTerminal() && list.Matches(state));
+
+    private static SectionKind[] FinishedSectionsFor(ListCommand list)
+    {
+        var concerns = list.Focus?.Concerns ?? Concerns.None;
+
+        // Only unfinished workflows can be paused, active or due, or have a concern other than a failure.
+        if (list.Search?.OnlyPaused == true || list.Activities != 0 || list.Due.IsSet) return [];
+        if ((concerns & ~(Concerns.Failed | Concerns.RollbackFailed)) != 0) return [];
+        var needsFailure = concerns != Concerns.None || list.Focus?.Matches(null) == false
+            || (list.Search is { Error.Length: > 0 } search && !search.IsForStrayEffects());
+        var states = Enum.GetValues<WorkflowState>().Where(state => state.IsTerminal() && list.Matches(state));
+        return
+        [
+            .. states.Where(state => state != WorkflowState.Succeeded || !needsFailure)
+                .Select(static state => state == WorkflowState.Succeeded ? SectionKind.Succeeded : SectionKind.Unsuccessful).Distinct(),
+        ];
+    }
+
     private static bool MayLackHeaders(in HistoryRow row) =>
         row.Details.Length >= SearchableValues.LengthMax && SearchableValues.MayLackHeaders(row.ReadDetails().Values ?? "");
 
@@ -127,9 +136,23 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
         reader.Kinds.Any(kind => List.Matches(kind)) && reader.MayHaveLabels(List.Search?.Labels ?? [])
         && (reader.Kinds[0].State != WorkflowState.Succeeded || List.Search?.Error is null or ""
             || reader.MayHaveLabels([LabelFilter.HasErrors]))
-        && (List.Focus?.Concerns.HasFlag(Concerns.RollbackFailed) != true || reader.MayHaveLabels([LabelFilter.HasFailedUndos]));
+        && (List.Focus?.Concerns.HasFlag(Concerns.RollbackFailed) != true || reader.MayHaveLabels([LabelFilter.HasFailedUndos]))
+        && (reader.Kinds[0].State.IsTerminal() || MayMatchWaits(reader));
 
-    private bool TrySearch(RowReader reader, ArchivedRowMasker masker, SortedList<ListPlace, WorkflowSummary> matches)
+    // The kinds of waits describe only top-level workflows. A run that is due has at least the concerns that it had before.
+    private bool MayMatchWaits(RowReader reader)
+    {
+        var (wanted, firstWakeMs) = (List.Focus?.Concerns ?? Concerns.None, reader.File.Table!.Tickets!.FirstWakeMs);
+        if ((List.Activities == 0 && wanted == Concerns.None) || reader.Kinds.Any(kind => kind.IsChild && List.Matches(kind))) return true;
+        return reader.ReadWaitKinds().Any(kind =>
+            (List.Matches(kind.Activity)
+                || (firstWakeMs <= Cluster!.NowMs && List.Matches(kind.IsHeld ? RunActivity.Waiting : RunActivity.Queued)))
+            && ((ConcernsAt(kind, firstWakeMs) | ConcernsAt(kind, IdleMark.Never)) & wanted) == wanted);
+
+        Concerns ConcernsAt(WaitKind kind, long wakeMs) => Cluster!.Of(kind, wakeMs, Cluster.WithoutQuorum.IsEmpty, out _);
+    }
+
+    private bool TrySearch(RowReader reader, ArchivedRowMasker masker, ArchivedPage matches)
     {
         try
         {
@@ -154,12 +177,12 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
     // Returns true if a position is older than the requested time range, or comes after the end of the job.
     private bool IsPastEnd(ListPlace position) => position.Created.PhysicalMs < List.Search?.SinceUnixMs || position > End;
 
-    private bool IsPastPage(ListPlace position, SortedList<ListPlace, WorkflowSummary> matches) =>
-        IsPastEnd(position) || (matches.Count > List.Limit && position > matches.GetKeyAtIndex(List.Limit));
+    private bool IsPastPage(ListPlace position, ArchivedPage matches) => IsPastEnd(position) || matches.EndsBefore(position);
 
-    private void AddIfMatch(HistoryFile file, in HistoryRow row, ArchivedRowMasker masker, SortedList<ListPlace, WorkflowSummary> matches)
+    private void AddIfMatch(HistoryFile file, in HistoryRow row, ArchivedRowMasker masker, ArchivedPage matches)
     {
-        if (!MatchesOutline(row)) return;
+        var activity = ActivityOf(row);
+        if (!MatchesOutline(row) || !matches.HasRoomFor(new DuePlace(activity.DueMs, row.ListPosition))) return;
         var text = EntryMatches.Contains(row.ListPosition) ? null : Text;
         if (text is not null && !text.IsIn(row.Kind.Name) && !text.MayBeIn(row.Details.Span)) return;
         var details = row.ReadDetails();
@@ -176,30 +199,41 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
             if (Text?.Matches(row.Kind.Name, key, labels, details.Brief?.Input ?? "", details.Values ?? "") == false) return;
         }
 
-        // The workflow has finished, so all of its generated helper tasks have finished too.
-        var added = new AddedTaskCount(details.AddedTaskCount, details.AddedTaskCount);
-        var concerns = ConcernFinder.OfState(row.Kind.State, details.Facts);
-        matches[row.ListPosition] = new WorkflowSummary(
+        matches.Add(new WorkflowSummary(
             row.ListPosition, row.Kind.Name, row.Kind.State, details.Tasks, details.FinishedTasks, details.FailedTasks, row.FinishedMs)
         {
             Facts = details.Facts,
+
             // A negative `MergedSinceUnixMs` means that the list doesn't ask about work that was duplicated during a partition.
             Merges = List.MergedSinceUnixMs >= 0 ? details.Merges : null,
-            Details = List.WithDetails ? new RunDetails(concerns, details.Failure, [], 0, details.HasUndos) { Added = added } : null,
-            Brief = List.WithDetails ? details.Brief : RunBrief.Of(RunActivity.None, 0, key, ""),
-        };
-        if (matches.Count > List.Limit + 1) matches.RemoveAt(List.Limit + 1);
+            Details = List.WithDetails ? DetailsOf(row, details) : null,
+            Brief = RunBrief.Of(activity.Activity, activity.DueMs, key, List.WithDetails ? details.Brief?.Input ?? "" : ""),
+        });
     }
 
+    // If the workflow has finished, all of its generated helper tasks have finished too.
+    private RunDetails DetailsOf(in HistoryRow row, RowDetails details) =>
+        new(ConcernsOf(row, details), details.Failure, details.Waiting?.Waits ?? [], details.Waiting?.WaitCount ?? 0, details.HasUndos)
+        {
+            Added = new AddedTaskCount(details.AddedTaskCount, details.Waiting?.FinishedAddedTasks ?? details.AddedTaskCount),
+            Retry = ActivityOf(row).Activity == RunActivity.Retrying ? details.Waiting!.Retry : null,
+        };
+
+    private DueActivity ActivityOf(in HistoryRow row) => row.Dormant?.At(Cluster!.NowMs) ?? default;
+
+    private Concerns ConcernsOf(in HistoryRow row, RowDetails details) => details.Waiting is { } waiting
+        ? Cluster!.Of(waiting.Kind, row.Dormant!.WakeMs, row.Bucket)
+        : ConcernFinder.OfState(row.Kind.State, details.Facts);
+
     private bool MatchesOutline(in HistoryRow row) =>
-        row.ListPosition > List.After && List.Matches(row.Kind) && List.Matches(row.ListPosition) && List.Finished.Matches(row.FinishedMs);
+        row.ListPosition > List.After && List.Matches(row.Kind) && List.Matches(row.ListPosition) && List.Finished.Matches(row.FinishedMs)
+        && (row.Dormant is null || (ActivityOf(row) is var (activity, dueMs) && List.Matches(activity) && List.Due.Matches(dueMs)));
 
     private bool MatchesDetails(in HistoryRow row, RowDetails details) =>
         List.MatchesKey(row.ListPosition.Id, details.Brief?.Key ?? "")
         && (List.MergedSinceUnixMs < 0 || details.Merges?.LatestUnixMs >= List.MergedSinceUnixMs)
         && (List.Focus is not { } focus
-            || (focus.Matches(details.Failure)
-                && (ConcernFinder.OfState(row.Kind.State, details.Facts) & focus.Concerns) == focus.Concerns))
+            || (focus.Matches(details.Failure) && (ConcernsOf(row, details) & focus.Concerns) == focus.Concerns))
         && (List.Search is not { } search || (search.Matches(details.Facts)
             && (search.Error.Length == 0 || details.Errors.Any(error => search.MatchesError(error.Code, error.Message)))));
 }

@@ -19,7 +19,8 @@ internal sealed class ArchivedRowMasker(HistoryDisk disk, DeclaredMarks marks)
     public RowDetails Hide(HistoryFile file, in HistoryRow row, RowDetails details)
     {
         if (marks.Count == 0 || details.MarksFingerprint == marks.Fingerprint) return details;
-        var (id, hasErrors) = (row.ListPosition.Id, details.Failure is not null || details.Errors.Count > 0);
+        var id = row.ListPosition.Id;
+        var hasErrors = details.Failure is not null || details.Errors.Count > 0 || details.Waiting?.Retry is not null;
 
         // An error can quote a value of any workflow in the tree, whereas the input needs only the row's own workflow.
         var members = disk.Scan(
@@ -55,9 +56,14 @@ internal sealed class ArchivedRowMasker(HistoryDisk disk, DeclaredMarks marks)
 
     private static RowDetails HideErrors(RowDetails details, SensitiveMask mask) => details with
     {
-        Failure = details.Failure is { } failure ? failure with { Message = mask.HideInText(failure.Message) } : null,
+        Failure = details.Failure is { } failure ? Hide(failure, mask) : null,
         Errors = [.. details.Errors.Select(error => (error.Code, mask.HideInText(error.Message)))],
+        Waiting = details.Waiting is { Retry: { } retry } waiting
+            ? waiting with { Retry = retry with { Failure = Hide(retry.Failure, mask) } }
+            : details.Waiting,
     };
+
+    private static RunFailure Hide(RunFailure failure, SensitiveMask mask) => failure with { Message = mask.HideInText(failure.Message) };
 
     private static SensitiveMask MaskOf(List<Member> members)
     {

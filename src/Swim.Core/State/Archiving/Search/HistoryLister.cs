@@ -16,7 +16,7 @@ namespace Swim.Core.State;
 /// </remarks>
 internal sealed class HistoryLister(
     TurnContext turn, CellStore store, WorkflowLister lister, OverviewCache overviews, RunScanner scans, HistoryJobRunner jobs,
-    ArchiveLoader loader)
+    ArchiveLoader loader, Func<DormantConcernFinder> createConcernFinder)
 {
     private const int QueuedSearchesMax = 64;
 
@@ -36,10 +36,9 @@ internal sealed class HistoryLister(
     public PageReply? List(ListCommand list, BucketSet served, BucketSet missing, Action<PageReply?> onCompleted)
     {
         if (list.Text.Length > 0) return SearchText(list, served, missing, turn.Now.After(turn.Settings.ListTimeout), onCompleted);
-        var needsArchive = store.History.HasLiveEntries && ArchiveSearchJob.SectionsFor(list).Length > 0;
 
         // A narrow ID prefix is answered by loading its few archive entries into memory, and then listing again.
-        if (needsArchive && EntriesForIdPrefix(list, served) is { } entries)
+        if (NeedsFiles(list) && EntriesForIdPrefix(list, served) is { } entries)
         {
             if (entries.TrueForAll(entry => store.Find(entry.Bucket)!.IsLoaded(entry))) return lister.ListById(list, served, missing);
             return loader.TryLoad(entries, 0, wereReadable => ListAgain(wereReadable && IsServed(entries[0].Bucket)))
@@ -98,21 +97,21 @@ internal sealed class HistoryLister(
         PageReply? AddArchived(CountScan count, List<FileSnapshot>? files)
         {
             var (known, changed) = (count.Cache.Files, new List<FileSnapshot>());
+            var cluster = ClusterFor(files);
             count.Cache.Files = [];
             foreach (var file in files ?? [])
             {
-                var (liveEntries, tally) = known.GetValueOrDefault(file.File);
-                if (liveEntries == file.LiveEntries) AddFile(count, file, tally);
+                if (known.TryGetValue(file.File, out var counted) && counted.IsValidFor(file, cluster)) AddFile(count, counted);
                 else changed.Add(file);
             }
 
             if (changed.Count == 0) return CacheOverview(count, 0);
-            var job = new ArchiveCountJob(overview, served, changed, store.System.Marks.Current, count.Tally);
+            var job = new ArchiveCountJob(overview, served, changed, store.System.Marks.Current, count.Tally) { Cluster = cluster };
             return TrySearch(job, OnCounted) ? null : AllMissingPage(overview);
 
             void OnCounted(ArchiveCountResult? result)
             {
-                foreach (var (file, tally) in result?.Tallies ?? []) AddFile(count, file, tally);
+                foreach (var counted in result?.Tallies ?? []) AddFile(count, counted);
                 onCompleted(result?.Rows is { } rows ? CacheOverview(count, rows) : null);
             }
         }
@@ -120,10 +119,10 @@ internal sealed class HistoryLister(
         Overview CacheOverview(CountScan count, long rows) =>
             new([overviews.Add(overview, served, count.Tally, count.Lifetime + (rows * CacheTimePerRow))], false, missing);
 
-        static void AddFile(CountScan count, FileSnapshot file, OverviewTally tally)
+        static void AddFile(CountScan count, FileTally counted)
         {
-            count.Cache.Files[file.File] = (file.LiveEntries, tally);
-            count.Tally.Add(tally);
+            count.Cache.Files[counted.Snapshot.File] = counted;
+            count.Tally.Add(counted.Tally);
         }
     }
 
@@ -133,7 +132,7 @@ internal sealed class HistoryLister(
     {
         var slice = new SearchSlice(lister, list, served, turn.Settings.WorkflowsPerStep * CandidatesFactor);
         ListPlace? memoryEnd = scans.TryCompleteNow(slice, list.After) && !slice.IsFull ? null : slice.Last;
-        var archive = new ArchiveSearchJob(list, served, SnapshotFilesFor(list) ?? [], store.System.Marks.Current);
+        var archive = CreateSearch(list, served, SnapshotFilesFor(list) ?? []);
         var job = new TextSearchJob(archive, slice.Candidates, memoryEnd, turn.Settings.WorkflowsPerStep * BlocksFactor);
         return TrySearch(job, OnSearched) ? null : AllMissingPage(list);
 
@@ -158,14 +157,27 @@ internal sealed class HistoryLister(
 
     private List<FileSnapshot>? SnapshotFiles() => store.History.HasLiveEntries ? store.History.Snapshot() : null;
 
-    private List<FileSnapshot>? SnapshotFilesFor(ListCommand list) =>
-        ArchiveSearchJob.SectionsFor(list).Length > 0 ? SnapshotFiles() : null;
+    private List<FileSnapshot>? SnapshotFilesFor(ListCommand list) => NeedsFiles(list) ? SnapshotFiles() : null;
+
+    // A missing file may have had dormant runs.
+    private bool NeedsFiles(ListCommand list) => store.History.HasLiveEntries && ArchiveSearchJob.SectionsFor(list) switch
+    {
+        [] => false,
+        [SectionKind.Open] => store.History.DormantFiles.Any() || (store.History.IsFileMissing && loader.Options.Dormancy is not null),
+        _ => true,
+    };
+
+    private DormantConcernFinder? ClusterFor(List<FileSnapshot>? files) =>
+        files?.Exists(static file => file.File.IsDormant) == true ? createConcernFinder() : null;
+
+    private ArchiveSearchJob CreateSearch(ListCommand list, BucketSet served, List<FileSnapshot> files) =>
+        new(list, served, files, store.System.Marks.Current) { Cluster = ClusterFor(files) };
 
     private PageReply? WithArchived(
         ListCommand list, BucketSet served, Listed inMemory, List<FileSnapshot>? files, Action<PageReply?> onCompleted)
     {
         if (files is null) return inMemory;
-        var job = new ArchiveSearchJob(list, served, files, store.System.Marks.Current);
+        var job = CreateSearch(list, served, files);
         return TrySearch(job, searchResult => onCompleted(searchResult is null ? null : MergeResults(list, served, inMemory, searchResult)))
             ? null
             : AllMissingPage(list);
@@ -200,9 +212,9 @@ internal sealed class HistoryLister(
         foreach (var bucket in unreadable) missing.Add(bucket);
 
         // A summary's `Place` is its position in the list, which is unique for each workflow.
-        var merged = inMemory.Workflows.Concat(archived).DistinctBy(static workflow => workflow.Place)
-            .OrderBy(static workflow => workflow.Place).ToList();
-        return new Listed([.. merged.Take(list.Limit)], inMemory.HasMore || merged.Count > list.Limit, missing);
+        var all = inMemory.Workflows.Concat(archived).DistinctBy(static workflow => workflow.Place);
+        var merged = (list.IsByDueTime ? all.OrderBy(DuePlace.Of) : all.OrderBy(static workflow => workflow.Place)).ToList();
+        return new Listed([.. merged.Take(list.Limit)], inMemory.HasMore || (merged.Count > list.Limit && !list.IsByDueTime), missing);
     }
 
     private bool IsServed(int bucket) => turn.Placement.Acts(bucket) && turn.MayServeReads(bucket);

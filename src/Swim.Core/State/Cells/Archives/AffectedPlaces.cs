@@ -7,14 +7,15 @@ namespace Swim.Core.State;
 internal static class AffectedPlaces
 {
     /// <summary>
-    /// Returns the placement hash of each cell's workflow and, for a child's lineage cell, those of its parent and root. The cells must
-    /// have been validated.
+    /// Returns the placement hash of each cell's workflow and, for a child's lineage cell, those of its parent and root. A key's
+    /// cancellation also affects the dormant runs with that key. The cells must have been validated.
     /// </summary>
     public static IEnumerable<ulong> Of(IEnumerable<Cell> cells)
     {
         foreach (var cell in cells)
         {
             yield return cell.Key.Workflow.Place;
+            if (CancellationRecord.CancelledKeyOf(cell) is { } keyPlace) yield return keyPlace;
             if (cell.Key.Kind != CellKind.Lineage) continue;
             var lineage = CellPayloads.Read(cell, Lineage.Read);
             yield return lineage.Parent.Place;

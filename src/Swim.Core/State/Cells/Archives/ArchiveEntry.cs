@@ -15,17 +15,43 @@ internal readonly record struct ArchiveAddress(int Bucket, HistoryFile File, int
 /// </summary>
 internal sealed record ArchiveOutline(IReadOnlyList<ulong> Places, ArchiveTotals Totals)
 {
+    /// <summary>The run that has an idle mark, if there is one. It counts only if the entry is in a file of dormant runs.</summary>
+    public DormantOutline? Dormant { get; private init; }
+
     /// <summary>Computes the outline in one pass. The cells must be sorted by key.</summary>
     public static ArchiveOutline Of(IEnumerable<Cell> cells)
     {
         var (places, totals) = (new List<ulong>(1), new ArchiveTotals.Builder());
+        (Cell? Definition, DormantOutline? Dormant) latest = default;
         foreach (var cell in cells)
         {
             if (places.Count == 0 || places[^1] != cell.Key.Workflow.Place) places.Add(cell.Key.Workflow.Place);
             totals.Add(cell);
+            if (cell.Key.Kind == CellKind.Definition) latest.Definition = cell;
+            if (cell.Key is { Kind: CellKind.Idle, Subkey: (0, 0, 0) } && latest.Definition?.Key.Workflow == cell.Key.Workflow)
+                latest.Dormant ??= DormantOutline.Of(latest.Definition, cell);
         }
 
-        return new ArchiveOutline(places, totals.Build());
+        return new ArchiveOutline(places, totals.Build()) { Dormant = latest.Dormant };
+    }
+
+    /// <summary>Returns the placement hashes under which the index has the entry if it is in this file.</summary>
+    public IReadOnlyList<ulong> IndexedPlacesIn(HistoryFile file) =>
+        file.IsDormant && !Places.Contains(Dormant!.KeyPlace) ? [.. Places, Dormant.KeyPlace] : Places;
+}
+
+/// <summary>What the index and the limits of namespaces need to know about a dormant run.</summary>
+/// <param name="Root">The ID of its top-level workflow.</param>
+/// <param name="Namespace">Its namespace.</param>
+/// <param name="KeyPlace">See <see cref="WorkflowCells.KeyPlace"/>.</param>
+/// <param name="Backlog">See <see cref="IdleMark.Backlog"/>.</param>
+internal sealed record DormantOutline(WorkflowId Root, string Namespace, ulong KeyPlace, int Backlog)
+{
+    public static DormantOutline Of(Cell definition, Cell mark)
+    {
+        var (id, submission) = (definition.Key.Workflow, CellPayloads.Definition(definition));
+        var backlog = CellPayloads.Read(mark, IdleMark.Read).Backlog;
+        return new DormantOutline(id, submission.Namespace, submission.ReusableKeyPlace ?? id.Place, backlog);
     }
 }
 

@@ -34,6 +34,14 @@ internal sealed class ArchiveRecovery(StoreResources resources, HistoryDisk? dis
         if (bucket is { HasArchivedEntries: true }) Load(bucket, [.. places.Where(bucket.MustLoad).SelectMany(bucket.Archive!.EntriesAt)]);
     }
 
+    /// <summary>Wakes the dormant runs that have this placement hash in an ID or as the hash of their key.</summary>
+    public void WakeAt(Bucket? bucket, ulong place)
+    {
+        if (bucket?.HasDormantAt(place) != true) return;
+        Load(bucket, [.. bucket.Archive!.EntriesAt(place).Where(static address => address.File.IsDormant)]);
+        bucket.TryWakeAt(place);
+    }
+
     /// <summary>Moves all of a bucket's archived workflows back into memory. Returns the number of entries that can't be read.</summary>
     public int UnarchiveAll(Bucket bucket)
     {

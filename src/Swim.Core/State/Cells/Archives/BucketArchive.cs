@@ -84,18 +84,23 @@ internal sealed class BucketArchive(int bucket, StoreResources resources)
 
     public void Add(ArchiveAddress address, ArchiveOutline outline)
     {
-        foreach (var place in outline.Places) _index.Add(IndexEntryOf(place, address));
+        AddToIndex(address, outline.IndexedPlacesIn(address.File));
         Totals.Add(outline.Totals);
-        address.File.SetAlive(address.Ordinal, true);
-        OnChanged();
+        if (address.File.IsDormant) resources.History.OnDormancyChanged?.Invoke(bucket, outline.Dormant!, 1);
     }
 
     public void Remove(ArchiveAddress address, ArchiveOutline outline)
     {
-        foreach (var place in outline.Places) _index.Remove(IndexEntryOf(place, address));
+        RemoveFromIndex(address, outline.IndexedPlacesIn(address.File));
         Totals.Subtract(outline.Totals);
-        address.File.SetAlive(address.Ordinal, false);
-        OnChanged();
+        if (address.File.IsDormant) resources.History.OnDormancyChanged?.Invoke(bucket, outline.Dormant!, -1);
+    }
+
+    /// <summary>Replaces an entry with a copy that has the same cells.</summary>
+    public void Move(ArchiveAddress source, ArchiveAddress target, IReadOnlyList<ulong> indexedPlaces)
+    {
+        RemoveFromIndex(source, indexedPlaces);
+        AddToIndex(target, indexedPlaces);
     }
 
     /// <summary>
@@ -114,6 +119,20 @@ internal sealed class BucketArchive(int bucket, StoreResources resources)
 
     private static IndexEntry IndexEntryOf(ulong place, ArchiveAddress address) =>
         new(IndexEntry.PrefixOf(place), address.File.Number, address.Ordinal);
+
+    private void AddToIndex(ArchiveAddress address, IReadOnlyList<ulong> places)
+    {
+        foreach (var place in places) _index.Add(IndexEntryOf(place, address));
+        address.File.SetAlive(address.Ordinal, true);
+        OnChanged();
+    }
+
+    private void RemoveFromIndex(ArchiveAddress address, IReadOnlyList<ulong> places)
+    {
+        foreach (var place in places) _index.Remove(IndexEntryOf(place, address));
+        address.File.SetAlive(address.Ordinal, false);
+        OnChanged();
+    }
 
     private void OnChanged()
     {

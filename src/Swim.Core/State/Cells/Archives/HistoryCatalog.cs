@@ -1,3 +1,5 @@
+using Swim.Core.Primitives;
+
 namespace Swim.Core.State;
 
 /// <summary>
@@ -8,6 +10,7 @@ internal sealed class HistoryCatalog(MemoryAccount memory)
 {
     private readonly SortedDictionary<int, HistoryFile> _fileByNumber = [];
     private int _lastNumber;
+    private int _dormantFileCount;
 
     /// <summary>
     /// All files, sorted by number. This includes files without live entries, which can be deleted only after a checkpoint.
@@ -66,6 +69,24 @@ internal sealed class HistoryCatalog(MemoryAccount memory)
     /// <summary>The files that no checkpoint refers to any more, and that can therefore be deleted.</summary>
     public List<HistoryFile> UnreferencedFiles { get; } = [];
 
+    /// <summary>False if there is no file of dormant runs, not even one without live entries.</summary>
+    public bool HasDormantFiles => _dormantFileCount > 0;
+
+    /// <summary>The files that have dormant runs now.</summary>
+    public IEnumerable<HistoryFile> DormantFiles =>
+        HasDormantFiles ? _fileByNumber.Values.Where(static file => file is { IsDormant: true, LiveCount: > 0 }) : [];
+
+    public int DormantCount => DormantFiles.Sum(static file => file.LiveCount);
+
+    /// <summary>The time of the earliest ticket in the files that were indexed since the last search for due runs began.</summary>
+    public long FirstNewWakeMs { get; set; } = long.MaxValue;
+
+    /// <summary>The workflows of the runs that have woken, and that the planner hasn't taken yet.</summary>
+    public Queue<WorkflowId> WokenWorkflows { get; } = [];
+
+    /// <summary>Is called with a run's bucket, the run, and 1 if it has become dormant or -1 if it has woken.</summary>
+    public Action<int, DormantOutline, int>? OnDormancyChanged { get; set; }
+
     public bool HasLiveEntries => _fileByNumber.Values.Any(static file => file.LiveCount > 0);
 
     /// <summary>True while an index refers to a file that is missing or whose table can't be read.</summary>
@@ -83,12 +104,22 @@ internal sealed class HistoryCatalog(MemoryAccount memory)
         _lastNumber = Math.Max(_lastNumber, file.Number);
         if (_fileByNumber.TryGetValue(file.Number, out var previous)) Remove(previous);
         memory.Add(MemoryAccount.SizeOf(file.Table));
+        if (file.IsDormant) _dormantFileCount++;
         return _fileByNumber[file.Number] = file;
     }
 
     public void Remove(HistoryFile file)
     {
-        if (_fileByNumber.Remove(file.Number)) memory.Add(-MemoryAccount.SizeOf(file.Table));
+        if (!_fileByNumber.Remove(file.Number, out var removed)) return;
+        memory.Add(-MemoryAccount.SizeOf(removed.Table));
+        if (removed.IsDormant) _dormantFileCount--;
+    }
+
+    /// <summary>Records that all entries of a new file have been added to the indexes.</summary>
+    public void OnIndexed(HistoryFile file)
+    {
+        file.IsBeingIndexed = false;
+        if (file.Table?.Tickets is { } tickets) FirstNewWakeMs = Math.Min(FirstNewWakeMs, tickets.FirstWakeMs);
     }
 
     /// <summary>Returns an unused file number. Numbers increase and wrap around, so none is reused soon.</summary>

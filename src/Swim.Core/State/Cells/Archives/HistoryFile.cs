@@ -24,6 +24,9 @@ internal sealed class HistoryFile(int number, HistoryTable? table)
 
     public HistoryTable? Table => table;
 
+    /// <summary>True if the entries are dormant runs. A file never mixes those with finished workflows.</summary>
+    public bool IsDormant => table?.Tickets is not null;
+
     /// <summary>The number of live entries.</summary>
     public int LiveCount { get; private set; }
 
@@ -62,9 +65,13 @@ internal sealed class HistoryFile(int number, HistoryTable? table)
     public FileSnapshot Snapshot()
     {
         _isShared = true;
-        return new FileSnapshot(this, _liveEntries);
+        return new FileSnapshot(this, _liveEntries) { WasDamaged = IsDamaged };
     }
 }
 
 /// <summary>A history file, with a bit for each of its entries that tells whether the entry was live when the snapshot was taken.</summary>
-internal readonly record struct FileSnapshot(HistoryFile File, BitArray LiveEntries);
+internal readonly record struct FileSnapshot(HistoryFile File, BitArray LiveEntries)
+{
+    /// <summary>The value of <see cref="HistoryFile.IsDamaged"/> at that time.</summary>
+    public bool WasDamaged { get; init; }
+}

@@ -15,6 +15,9 @@ internal enum HistoryLane
 
     /// <summary>Maintenance, which writes, checks and deletes files.</summary>
     Upkeep,
+
+    /// <summary>Searches for dormant runs that are due, which must wait neither for a long list nor for a write.</summary>
+    Timers,
 }
 
 /// <summary>

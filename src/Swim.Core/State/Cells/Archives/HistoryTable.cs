@@ -15,8 +15,12 @@ namespace Swim.Core.State;
 internal sealed record HistoryTable(
     int EntryCount, IReadOnlyList<long> BlockEnds, int[] FirstOrdinals, BucketSet Buckets, IReadOnlyList<RowSection> Sections)
 {
-    private const int Version = 1;
+    // Only a file of dormant runs has the second version, which adds the section of open workflows and a field for the tickets.
+    private const int Version = 1, DormantVersion = 2;
     private const int Fields = 6;
+
+    /// <summary>The wake-up tickets, or null unless the entries are dormant runs.</summary>
+    public TicketSection? Tickets { get; init; }
 
     /// <summary>The file offset of the first block. The value isn't serialized.</summary>
     public long BlocksOffset { get; init; }
@@ -26,10 +30,14 @@ internal sealed record HistoryTable(
 
     public static HistoryTable Read(ref MessagePackReader reader)
     {
-        Malformed.ThrowUnless(reader.ReadArrayHeader() == Fields && reader.ReadInt32() == Version, "a history file has a known version");
-        return new HistoryTable(
+        var (fields, version) = (reader.ReadArrayHeader(), reader.ReadInt32());
+        Malformed.ThrowUnless((fields, version) is (Fields, Version) or (Fields + 1, DormantVersion), "a history file has a known version");
+        var table = new HistoryTable(
             reader.ReadIndex(), reader.ReadList(static (ref from) => from.ReadCount()).ToArray(),
             [.. reader.ReadList(static (ref from) => from.ReadIndex())], reader.ReadBuckets(), reader.ReadList(RowSection.Read));
+        return version == Version
+            ? table with { Sections = [.. table.Sections, RowSection.Empty] }
+            : table with { Tickets = TicketSection.Read(ref reader) };
     }
 
     /// <summary>Returns the index of the block that contains an archive entry.</summary>
@@ -37,13 +45,15 @@ internal sealed record HistoryTable(
 
     public void Write(ref MessagePackWriter writer)
     {
-        writer.WriteArrayHeader(Fields);
-        writer.Write(Version);
+        writer.WriteArrayHeader(Tickets is null ? Fields : Fields + 1);
+        writer.Write(Tickets is null ? Version : DormantVersion);
         writer.Write(EntryCount);
         writer.WriteList(BlockEnds, static (ref to, end) => to.Write(end));
         writer.WriteList(FirstOrdinals, static (ref to, first) => to.Write(first));
         writer.Write(Buckets.Bytes);
-        writer.WriteList(Sections, static (ref to, section) => section.Write(ref to));
+        var sections = Tickets is null ? [.. Sections.Take((int)SectionKind.Open)] : Sections;
+        writer.WriteList(sections, static (ref to, section) => section.Write(ref to));
+        Tickets?.Write(ref writer);
     }
 }
 
@@ -55,6 +65,7 @@ internal enum SectionKind
     Succeeded,
     Unsuccessful,
     Tombstones,
+    Open,
 }
 
 /// <summary>
@@ -77,6 +88,9 @@ internal sealed record RowSection(
     long EarliestExpiryMs)
 {
     private const int Fields = 6;
+
+    /// <summary>A section without rows, whose expiry times never come.</summary>
+    public static RowSection Empty { get; } = new(0, [], default, 0, long.MaxValue, long.MaxValue);
 
     public static RowSection Read(ref MessagePackReader reader)
     {

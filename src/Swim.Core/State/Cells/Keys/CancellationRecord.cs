@@ -40,6 +40,10 @@ internal sealed record CancellationRecord(CallId Call, string Namespace)
     public static bool StaysInMemory(Cell tombstone) =>
         IsStoredIn(tombstone) && CellPayloads.Tombstone(tombstone).Outcome != KeyRecord.Outcome;
 
+    /// <summary>Returns the placement hash of the key that the cell cancels, or null for any other cell.</summary>
+    public static ulong? CancelledKeyOf(Cell cell) =>
+        cell.Key.Kind == CellKind.Tombstone && StaysInMemory(cell) ? KeyPlaceOf(cell.Key.Workflow) : null;
+
     public static CancellationRecord? Find(Bucket bucket, ulong keyPlace) =>
         bucket.Tombstones.Find(IdOf(keyPlace)) is { } cell && CellPayloads.Tombstone(cell).Cancellation is { } cancellation
             ? cancellation with { Timestamp = cell.Timestamp }

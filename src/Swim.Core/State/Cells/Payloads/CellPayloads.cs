@@ -26,6 +26,9 @@ internal sealed record DefinitionValue(string Namespace, string Key, AckLevel Ac
     /// <summary>The maximum number of <see cref="Voters"/>.</summary>
     public const int VotersMax = 1_024;
 
+    /// <summary>The placement hash of a key that several workflows can use, or null. A successor shares the key of its first run.</summary>
+    internal ulong? ReusableKeyPlace => Options?.IsReusable == true ? WorkflowId.PlaceOf(Namespace, Key) : Options?.FirstRun?.Place;
+
     /// <summary>
     /// Returns false for a name that is far longer than any valid one. Such a name might not fit in the cells of a child or a scheduled
     /// run.
@@ -300,6 +303,7 @@ internal static class CellPayloads
             case CellKind.Successor: SuccessorLink.Read(ref reader); break;
             case CellKind.Delivery: DeliveryRecord.Read(ref reader); break;
             case CellKind.RecentEventIds: EventIdPage.Read(ref reader); break;
+            case CellKind.Idle: IdleMark.Read(ref reader); break;
             case CellKind.Stolen: StolenAttemptCell.Read(ref reader); break;
             case CellKind.Trace: return cell.Payload.Length <= SubmitCommand.TraceBytesMax;
             case CellKind.TaskCheckpoint: TaskCheckpoint.Read(ref reader); break;

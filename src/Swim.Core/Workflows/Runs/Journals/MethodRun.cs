@@ -75,6 +75,9 @@ internal sealed class MethodRun(WorkflowCells run, TaskDefinition task)
     /// </summary>
     public int? CancelFirstGeneration { get; set; }
 
+    /// <summary>True if this planner last found nothing to do but to wait for an input.</summary>
+    public bool IsAsleep { get; set; }
+
     /// <summary>The wall-clock time at which this planner last discarded expired requests, or 0.</summary>
     public long LastExpiryMs { get; set; }
 
